@@ -19,23 +19,18 @@ export class Ballot {
     const stats = { membershipSize, quorumSize, votesFor: new Set<Client>(), votesAgainst: new Map<Client, Error>() };
     this.#stats = stats;
     this.#votes = clients.map(send);
-    this.passed = new Promise((resolve) => {
-      for (const pending of this.#votes) {
-        void pending.then((result) => {
-          if (result.vote === "for") stats.votesFor.add(result.client);
-          else stats.votesAgainst.set(result.client, result.error);
-          if (stats.votesFor.size >= quorumSize) resolve(true);
-          if (stats.votesAgainst.size > membershipSize - quorumSize) resolve(false);
-        });
-      }
-    });
-    this.locked = new Promise((resolve) => {
-      for (const pending of this.#votes) {
-        void pending.then(() => {
-          if (this.isLocked) resolve();
-        });
-      }
-    });
+    const [passed, locked] = [Promise.withResolvers<boolean>(), Promise.withResolvers<void>()];
+    this.passed = passed.promise;
+    this.locked = locked.promise;
+    for (const pending of this.#votes) {
+      void pending.then((result) => {
+        if (result.vote === "for") stats.votesFor.add(result.client);
+        else stats.votesAgainst.set(result.client, result.error);
+        if (stats.votesFor.size >= quorumSize) passed.resolve(true);
+        if (stats.votesAgainst.size > membershipSize - quorumSize) passed.resolve(false);
+        if (this.isLocked) locked.resolve();
+      });
+    }
     this.stats = Promise.all(this.#votes).then(() => stats);
   }
 

@@ -1,5 +1,4 @@
 import type { LockRequest } from "../../api/lock-request.js";
-import { newId } from "../../contract/new-id.js";
 import type { Claim, Transfer } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { LockProvider } from "../../contract/provider.js";
@@ -7,6 +6,7 @@ import { isRetryable } from "../../errors/classify.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { monotonicNow } from "../../time/clock.js";
 import { type RetryOptions, withRetries } from "../../time/with-retries.js";
+import { plainClaim } from "./claim-factory.js";
 
 /** The ticket to which a lock moves. A lock under an id is stored as a ticket whose id derives from the caller's. */
 export interface TicketTarget {
@@ -45,11 +45,6 @@ export function sendTransfer(
   return withRetries(async () => claim.transfer?.(transfer, options.deadline), options);
 }
 
-/** Returns a claim that is used only to send requests about a ticket. */
-export function claimForTicket(provider: LockProvider, { key, owner, ttl }: LockRequest): Claim {
-  return provider.claim({ key, id: newId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
-}
-
 /**
  * Returns a function that releases the lock if the ticket holds it. This cleans up after a transfer with an unknown
  * outcome: the caller never received the ticket, so the lock would stay held until the ticket expires. The function
@@ -61,7 +56,7 @@ export function ticketCleanup(provider: LockProvider, request: LockRequest, tick
   let claim: Claim | undefined;
   return async () => {
     try {
-      claim ??= claimForTicket(provider, request);
+      claim ??= plainClaim(provider, request);
       const deadline = monotonicNow() + backendTimeout;
       await sendTransfer(claim, { fromTicket: ticketId, owner, ttl }, { key, deadline, background: true });
       await claim.release();

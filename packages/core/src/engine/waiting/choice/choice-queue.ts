@@ -12,7 +12,7 @@ import { DeadlineTimer } from "../../../time/deadline-timer.js";
 import type { HoldRegistry } from "../../holds/hold-registry.js";
 import type { LockHandle } from "../../holds/lock-handle.js";
 import type { StatusLookup } from "../../warnings/status-lookup.js";
-import { HolderLookup } from "../queue/holder-lookup.js";
+import { Contention } from "../queue/contention.js";
 import { isReplyOverdue } from "../queue/outage-detector.js";
 import { priorityOf } from "../priority.js";
 import { StandIn } from "./stand-in.js";
@@ -66,9 +66,8 @@ export class ChoiceQueue {
   #untried = 0;
   #tryCount = 0;
   #extraWaits = 0;
-  #isContended = false;
-  /** The queues of the keys look up no holder, because a stand-in has no deadline. */
-  #holderLookup: HolderLookup | undefined;
+  /** Set at the first refusal. The queues of the keys look up no holder, because a stand-in has no deadline. */
+  #contention: Contention | undefined;
   /** Set from the failure of a wait until the next reply. */
   #outage: LockError | undefined;
 
@@ -97,7 +96,7 @@ export class ChoiceQueue {
     for (const [index, start] of this.#searchStarts) {
       if (call.order < start && accepts(call, index)) this.#searchStarts.set(index, call.order);
     }
-    this.#holderLookup?.add(call);
+    this.#contention?.recordWaiter(call);
     call.setCallbacks(
       () => this.#timeoutError(call),
       (didAcquire) => this.#leave(call, didAcquire),
@@ -105,7 +104,7 @@ export class ChoiceQueue {
     if (this.#calls.length === 1) this.#scheduleStep();
     this.#untried = this.#family.size;
     this.#askForKeys();
-    if (this.#isContended) call.reportContended();
+    if (this.#contention !== undefined) call.reportContended();
   }
 
   /** The release may not have been sent yet, so a mere try could be refused. */
@@ -120,7 +119,7 @@ export class ChoiceQueue {
     this.#countExclusions(call, -1);
     if (this.#calls.length === 0) {
       this.#timer.clear();
-      this.#holderLookup?.stop();
+      this.#contention?.stop();
       this.#host.queues.delete(this.#id);
     }
     if (this.#calls.length === 0 || this.#exclusions.size > 0) {
@@ -269,11 +268,9 @@ export class ChoiceQueue {
 
   #onContended(key: string): void {
     this.#outage = undefined;
-    if (this.#isContended) return;
-    this.#isContended = true;
-    if (this.#host.holds.provider.inspect) {
-      this.#holderLookup = new HolderLookup(key, this.#host.lookup, () => this.#calls);
-    }
+    if (this.#contention !== undefined) return;
+    this.#contention = new Contention(key, this.#host.lookup, () => this.#calls);
+    this.#contention.recordRefusal(undefined, this.#host.holds.provider.inspect !== undefined);
     for (const call of this.#calls.slice()) call.reportContended();
   }
 
@@ -325,7 +322,7 @@ export class ChoiceQueue {
     if (!oldest.request.isTryCall) {
       const error = oldest.createTimeoutError(call);
       const lacksHolder = isLockError(error, "LOCK_TIMEOUT") && error.holder === undefined;
-      return lacksHolder ? timeoutError(request, { holder: this.#holderLookup?.holder }) : error;
+      return lacksHolder ? timeoutError(request, { holder: this.#contention?.holder }) : error;
     }
     const durationMs = call.deadline - Math.max(oldest.since, call.since);
     const isOverdue = isReplyOverdue(this.#host.holds.claims.latency, request, durationMs);
