@@ -102,10 +102,13 @@ test("a set of contended keys sends a bounded number of followers", async () => 
   expect(log.filter((entry) => entry.startsWith("follow")).length).toBeLessThan(256);
 });
 
-test("a follower whose reply is lost is released with those behind it, and the set succeeds", async () => {
+test("a follower whose reply is lost is reported, and released with those behind it, and the set succeeds", async () => {
   const lose = () => Promise.reject(new LockBackendError("the connection was closed", { retryable: true }));
   const { locks, log, heldKeys } = await setUp(faultAt("c", lose));
+  const failed: string[] = [];
+  locks.on("backendFailed", ({ key }) => failed.push(key));
   const set = await locks.acquireAll(keys);
+  expect(failed).toEqual(["c"]);
   expect(log.slice(4, 7)).toEqual(["release d", "release c", "try c"]);
   expect(await set.release()).toBe(true);
   expect(await heldKeys()).toEqual([]);
@@ -133,6 +136,20 @@ test("a set that is aborted between two keys has released its followers when it 
   const stop = new AbortController();
   locks.on("acquired", () => stop.abort());
   await expect(locks.acquireAll(keys, { signal: stop.signal })).rejects.toMatchObject({ name: "AbortError" });
+  expect(await heldKeys()).toEqual([]);
+});
+
+test("a set that is aborted before its first reply rejects at once, and releases its followers afterwards", async () => {
+  const { locks, heldKeys } = await setUp();
+  const stop = new AbortController();
+  const call = locks.acquireAll(keys, { signal: stop.signal });
+  await sleep(15);
+  expect(await heldKeys()).toEqual(keys);
+  const abortedAt = Date.now();
+  stop.abort();
+  await expect(call).rejects.toMatchObject({ name: "AbortError" });
+  expect(Date.now()).toBe(abortedAt);
+  await sleep(20);
   expect(await heldKeys()).toEqual([]);
 });
 

@@ -9,6 +9,7 @@
 import type { SetProgress } from "../../../api/internal-options.js";
 import type { LockRequest } from "../../../api/lock-request.js";
 import { timeoutError } from "../../../api/timeout-error.js";
+import { isRetryable } from "../../../errors/classify.js";
 import type { LockError } from "../../../errors/lock-error.js";
 import { monotonicNow } from "../../../time/clock.js";
 import type { Grant, TrackedClaim } from "../../claims/tracked-claim.js";
@@ -96,9 +97,10 @@ export class Chain {
       () => this.#timeoutError(waiter.request),
       () => {},
     );
-    const grant = await follower.reply.catch(() => {
-      // Otherwise the ordinary attempt tries again, and reports the error if it persists.
+    const grant = await follower.reply.catch((error: unknown) => {
+      // Otherwise the ordinary attempt tries again, and rejects with the error if it persists.
       if (monotonicNow() >= this.#leader.deadline) waiter.timeOut();
+      if (waiter.isWaiting && isRetryable(error)) this.#holds.claims.reportFailure(request, error);
     });
     const isNext = this.isWaiting && request.key === waiter.request.key;
     const isUsable = isNext && grant !== undefined && isFresh(tracked.claim, grant.asked, request.ttl);
@@ -112,19 +114,18 @@ export class Chain {
   }
 
   /**
-   * Releases whatever the remaining followers may have taken, and resolves as `awaitConfirmation` does. The attempts
-   * behind a refused one are almost always refused too, so waiting for their replies saves their releases.
+   * Releases whatever the remaining followers may have taken, in the background. The attempts behind a refused one are
+   * almost always refused too, so waiting for their replies saves their releases.
    */
   async drop(when: "now" | "after replies" = "now"): Promise<void> {
     const followers = this.#followers.splice(0).toReversed();
     if (followers.length === 0) return;
     this.#maxLength = Math.floor(this.#maxLength / 2);
     if (when === "after replies") await Promise.allSettled(followers.map(({ reply }) => reply));
-    const releases = followers
-      .filter(({ isRefused }) => !isRefused)
-      .map(({ tracked, request }) => this.#holds.releases.abandonAndConfirm(tracked, request.backendTimeout));
+    for (const { tracked, request, isRefused } of followers) {
+      if (!isRefused) this.#holds.releases.abandon(tracked, request.backendTimeout);
+    }
     this.#onEmpty?.();
-    await Promise.all(releases);
   }
 
   #timeoutError(request: LockRequest): LockError {
