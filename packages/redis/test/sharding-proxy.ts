@@ -37,12 +37,13 @@ function encode(reply: unknown): string {
  */
 export async function startShardingProxy(
   servers: readonly [StartedRedis, StartedRedis],
-  isCrossSlot: (args: string[]) => boolean = () => false,
+  errorFor: (args: string[]) => string | undefined = () => undefined,
 ): Promise<string> {
   const clients = servers.map(({ client }) => client.duplicate({ protocol: 2 }));
   const forward = async ([name = "", ...args]: string[]): Promise<unknown> => {
     if (/^(?:hello|client|subscribe)$/i.test(name)) return new Error(`ERR unknown command '${name}'`);
-    if (isCrossSlot(args)) return new Error("CROSSSLOT Keys in request don't hash to the same slot");
+    const message = errorFor(args);
+    if (message !== undefined) return new Error(message);
     const key = /^eval/i.test(name) ? args[2] : args[0];
     const client = clients[Number(key?.at(-1)) % 2 || 0]!;
     return client.callBuffer(name, ...args.map((arg) => Buffer.from(arg, "latin1"))).catch((error: unknown) => error);

@@ -63,11 +63,13 @@ test("behind a proxy that spreads the keys over two servers, each key of a set i
   ]);
 });
 
-test("a server that answers CROSSSLOT gets no further chain", async () => {
+test.each(["CROSSSLOT", "ERR CROSSSLOT"])("a server that answers %s gets no further chain", async (code) => {
   // A cluster behind one address rejects a script that names two locks.
-  const isCrossSlot = (keys: string[]) => keys.filter((key) => /^dlock:item:\d$/.test(key)).length > 1;
+  const message = `${code} Keys in request don't hash to the same slot`;
+  const errorFor = (keys: string[]) =>
+    keys.filter((key) => /^dlock:item:\d$/.test(key)).length > 1 ? message : undefined;
   const server = await start();
-  const { locks, log } = await loggedLocks(await startShardingProxy([server, server], isCrossSlot));
+  const { locks, log } = await loggedLocks(await startShardingProxy([server, server], errorFor));
   await using _ = await locks.acquireAll(keysOf(3, "item"));
   expect(log).toEqual(["tryAcquire token", "tryAfter", "tryAfter", "tryAcquire token", "tryAcquire token"]);
 });
