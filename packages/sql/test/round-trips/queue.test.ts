@@ -31,8 +31,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the first wait
   }
 
   /** Resolves when a claim of `provider` has been refused, because another provider holds the key. */
-  async function refuse(provider = open()) {
-    const key = newKey();
+  async function refuse(provider = open(), key = newKey()) {
     const [holder, waiter] = [claim(open(), key, 60_000), claim(provider, key, 60_000)];
     await provider.createSchema();
     await acquireClaim(holder);
@@ -61,8 +60,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the first wait
     await pollOnce(short.waiter);
     await short.holder.release();
     await short.waiter.waitTurn?.(AbortSignal.timeout(5_000));
+    await acquireClaim(short.waiter);
+    await short.waiter.release();
 
-    const { key, waiter } = await refuse(provider);
+    const { key, waiter } = await refuse(provider, short.key);
     await keepYoung(key);
     const requests = countRequests(key);
     // Each request takes one millisecond, and otherwise the clock stands still.
