@@ -139,17 +139,14 @@ test("a set that is aborted between two keys has released its followers when it 
   expect(await heldKeys()).toEqual([]);
 });
 
-test("a set that is aborted before its first reply rejects at once, and releases its followers afterwards", async () => {
+test("a set that is aborted before its first reply has released its followers when it rejects", async () => {
   const { locks, heldKeys } = await setUp();
   const stop = new AbortController();
   const call = locks.acquireAll(keys, { signal: stop.signal });
   await sleep(15);
   expect(await heldKeys()).toEqual(keys);
-  const abortedAt = Date.now();
   stop.abort();
   await expect(call).rejects.toMatchObject({ name: "AbortError" });
-  expect(Date.now()).toBe(abortedAt);
-  await sleep(20);
   expect(await heldKeys()).toEqual([]);
 });
 

@@ -114,18 +114,19 @@ export class Chain {
   }
 
   /**
-   * Releases whatever the remaining followers may have taken, in the background. The attempts behind a refused one are
-   * almost always refused too, so waiting for their replies saves their releases.
+   * Releases whatever the remaining followers may have taken, and resolves as `awaitConfirmation` does. The attempts
+   * behind a refused one are almost always refused too, so waiting for their replies saves their releases.
    */
   async drop(when: "now" | "after replies" = "now"): Promise<void> {
     const followers = this.#followers.splice(0).toReversed();
     if (followers.length === 0) return;
     this.#maxLength = Math.floor(this.#maxLength / 2);
     if (when === "after replies") await Promise.allSettled(followers.map(({ reply }) => reply));
-    for (const { tracked, request, isRefused } of followers) {
-      if (!isRefused) this.#holds.releases.abandon(tracked, request.backendTimeout);
-    }
+    const releases = followers
+      .filter(({ isRefused }) => !isRefused)
+      .map(({ tracked, request }) => this.#holds.releases.abandonAndConfirm(tracked, request.backendTimeout));
     this.#onEmpty?.();
+    await Promise.all(releases);
   }
 
   #timeoutError(request: LockRequest): LockError {
