@@ -4,6 +4,6 @@ import { describe } from "vitest";
 import { sqliteConformance } from "../helpers/sqlite-conformance.js";
 
 describe("on node:sqlite", () => {
-  // libsql runs the whole suite, with the same statements.
-  sqliteConformance("node:sqlite", (id) => shareOf("slow")(id) && portion(0, 3)(id));
+  // libsql runs the whole suite, with the same statements. But each driver closes and reopens a replaced file itself.
+  sqliteConformance("node:sqlite", (id) => shareOf("slow")(id) && (id.startsWith("server/") || portion(0, 3)(id)));
 });
