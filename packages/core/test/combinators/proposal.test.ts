@@ -189,14 +189,15 @@ describe("a quorum whose members accept a proposed token", () => {
   });
 
   test("keeps tokens in order if one clock is ahead and another member loses its counter", async () => {
-    const [ahead, forgetful, absent] = five();
+    // In the middle, its token is neither the first nor the last of the second vote.
+    const [forgetful, ahead, absent] = five();
     ahead.offset = 500_000n;
     absent.state = "down";
-    const first = claimOf(quorum([ahead, forgetful, absent]), long);
+    const first = claimOf(quorum([forgetful, ahead, absent]), long);
     const token = await first.tryAcquire(deadlineIn());
     await first.release();
     absent.state = "up";
-    expect(await claimOf(quorum([ahead, taker("b"), absent]), long).tryAcquire(deadlineIn())).toBeGreaterThan(token!);
+    expect(await claimOf(quorum([taker("a"), ahead, absent]), long).tryAcquire(deadlineIn())).toBeGreaterThan(token!);
   });
 
   test("counts a hold that would end soon as refused", async () => {
