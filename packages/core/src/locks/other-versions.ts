@@ -5,12 +5,14 @@ import { sharedByOtherVersions } from "../copies/shared.js";
 import { version } from "../copies/version.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { scopes } from "./scope.js";
+import { refusePromise } from "./section-arguments.js";
 import { reachesOtherVersion } from "./wrapper-probe.js";
 
 const explanation = `This process has two copies of @dlock/core with different versions, and this recipe of ${version} does not work on the locks of the other. Install only one version ("npm ls @dlock/core" lists them). In Next.js, also add @dlock/core to serverExternalPackages.`;
 
-/** Throws `LockConfigError` if another version has created `locks`, or what it wraps. A test double passes. */
-export function refuseOtherVersion(locks: Locks): void {
+/** Throws `LockConfigError` for a promise, or for locks of another version, wrapped or not. A test double passes. */
+export function checkLocks(locks: Locks): void {
+  refusePromise(locks);
   if (scopes.has(locks) || !reachesOtherVersion(locks)) return;
   throw new LockConfigError({ field: "locks", accepted: `the locks of version ${version}`, message: explanation });
 }

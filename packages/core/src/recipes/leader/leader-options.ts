@@ -1,6 +1,5 @@
 import type { Locks } from "../../api/locks.js";
-import { refusePromise } from "../../locks/section-arguments.js";
-import { refuseOtherVersion } from "../../locks/other-versions.js";
+import { checkLocks } from "../../locks/other-versions.js";
 import { checkDuration, checkFields, checkTtl } from "../../contract/check.js";
 import type { Signal } from "../../contract/signal.js";
 import { checkKey, checkText } from "../../contract/text.js";
@@ -51,8 +50,7 @@ export function checkLeader(
   options: LeaderOptions = {},
   ...moreFields: string[]
 ): Settings {
-  refusePromise(locks);
-  refuseOtherVersion(locks);
+  checkLocks(locks);
   checkKey(name, "name");
   checkFields("options", options, ["lease", "ttl", "renewDeadline", "retry", "owner", ...moreFields]);
   const { ttl = defaultLeaseMs, lease = ttl, owner } = options;
