@@ -122,7 +122,7 @@ export class WaitNote {
     await delay(retakeDelayMs(), { background: true, signal });
     if (signal.aborted) return;
     this.#isBeingRetaken = true;
-    await lock.releaseAndConfirm();
+    await lock.release();
     await this.publish();
     this.#isBeingRetaken = false;
   }
@@ -130,7 +130,7 @@ export class WaitNote {
   withdraw(): void {
     this.#withdrawal.abort();
     this.#pool?.notes.delete(this);
-    this.#lock?.release();
+    void this.#lock?.release();
     this.#lock = undefined;
   }
 }

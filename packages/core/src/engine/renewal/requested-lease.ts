@@ -12,6 +12,8 @@ export interface LeaseOptions {
   readonly autoRenew?: boolean | undefined;
   /** Renewal stops after this many milliseconds. Default: no limit. */
   readonly maxHold?: number | undefined;
+  /** The timeout for one renewal, in milliseconds. Default: 10,000. */
+  readonly backendTimeout?: number | undefined;
 }
 
 /** Completes the message of the `LockLostError` for a hold that `maxHold` has ended. */

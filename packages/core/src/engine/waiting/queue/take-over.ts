@@ -41,7 +41,7 @@ export function takeOver(
     if (grant !== undefined && serveHeir(holds, heirs, heir, grant)) return onTaken();
     // Once the former holder is released, a delayed take-over finds nothing to move.
     await confirmed;
-    holds.releases.abandon(heir, request.backendTimeout);
+    void holds.releases.abandon(heir, request.backendTimeout);
   };
   void holds.releases.runWithoutCaller(receive).finally(holds.releases.begin());
   return confirmed;

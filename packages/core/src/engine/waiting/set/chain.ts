@@ -124,7 +124,7 @@ export class Chain {
     if (when === "after replies") await Promise.allSettled(followers.map(({ reply }) => reply));
     const releases = followers
       .filter(({ isRefused }) => !isRefused)
-      .map(({ tracked, request }) => this.#holds.releases.abandonAndConfirm(tracked, request.backendTimeout));
+      .map(({ tracked, request }) => this.#holds.releases.abandon(tracked, request.backendTimeout));
     this.#onEmpty?.();
     await Promise.all(releases);
   }

@@ -213,6 +213,6 @@ export class PlannedTry implements PreparedTry {
   }
 
   #abandon(): void {
-    this.#holds.releases.abandon(this.#claim, this.#waiter.request.backendTimeout);
+    void this.#holds.releases.abandon(this.#claim, this.#waiter.request.backendTimeout);
   }
 }

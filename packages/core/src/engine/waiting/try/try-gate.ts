@@ -41,7 +41,7 @@ export class TryGate {
 
   /** Releases the gate in the background. Idempotent. */
   leave(): void {
-    this.#lock?.release();
+    void this.#lock?.release();
     this.#lock = undefined;
   }
 }

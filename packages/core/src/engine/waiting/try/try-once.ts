@@ -46,7 +46,7 @@ async function tryOnce(
   try {
     const claim = holds.claims.open(request, { join: false, given });
     const onSettled = (didAcquire: boolean): void => {
-      if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
+      if (!didAcquire) void holds.releases.abandon(claim, request.backendTimeout);
     };
     waiter.setCallbacks(
       () => timeoutError(request, { holder: claim.claim.holder ?? holds.ownerOf(request.key) }),
