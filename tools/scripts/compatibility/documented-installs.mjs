@@ -86,7 +86,8 @@ function installationsIn(page, programPage = page) {
 }
 
 const installations = [
-  ...installationsIn("README.md"),
+  // The README's second installation adds to the project of its first.
+  ...installationsIn("README.md").slice(0, 1),
   ...installationsIn("docs/getting-started.md"),
   // The pages of the command and of NestJS have no program that runs by itself.
   ...published
