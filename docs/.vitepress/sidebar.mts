@@ -49,7 +49,7 @@ export const sidebar: DefaultTheme.SidebarMulti = {
   "/": [
     { items: [{ ...item("README.md"), text: "Overview" }, item(manual), item(api)] },
     ...sections,
-    { text: "Packages", collapsed: true, items: [...packages, "CHANGELOG.md"].map(item) },
+    { text: "Packages", collapsed: true, items: packages.map(item) },
   ],
   // Below the manual's pages, the entry points would be off the screen.
   "/docs/api/": [{ ...item(api), items: pagesIn(api).map(item) }, { items: [item(manual)] }],
