@@ -66,7 +66,7 @@ The figures come from ${machinesOf(results, "network-1")}.${otherContendedMachin
 
 - **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. SQL and ZooKeeper were measured without [disk flushes](../tools/bench/RESULTS.md#disk-flushes), so expect less from them in production. MongoDB was measured with flushes.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
-- **For a hot key with several callers in each process,** as in a web server, choose Redis or SQL, where [one request passes the lock on](configuration.md#the-order-of-waiters). [Local hand-offs](#local-hand-offs) are faster still, on any backend.
+- **For a hot key with several callers in each process,** as in a web server, choose Redis or SQL, where [one request passes the lock on](locks.md#the-order-of-waiters). [Local hand-offs](#local-hand-offs) are faster still, on any backend.
 - **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).`;
 }
 
