@@ -132,7 +132,7 @@ test("for the lease of a daily job, dlock release suggests --now instead of a da
   await dlock(url, "once", "k", "--every", "1d", "--", "false");
   const { stderr } = await dlock(url, "release", "k", "--any");
   expect(stderr).toContain("dlock once KEY --now -- COMMAND");
-  expect(stderr.match(/--grace \w+/g)).toEqual(["--grace 0"]);
+  expect(stderr).not.toContain("--grace");
 });
 
 test("once needs --every or --now", async () => {
