@@ -250,6 +250,8 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
       const turn = writer.waitTurn?.(stop.signal);
       const late: Statement[] = [];
       await until(() => late.push(...takeSent().filter(({ sql }) => sql.includes("INSERT"))) > 0);
+      // A try is refused while the writer's own poll is still writing to the row of the lease.
+      await until(() => writer.silentSince === undefined);
       stop.abort();
       await turn;
       await reader.release();
