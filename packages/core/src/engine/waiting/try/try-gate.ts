@@ -18,12 +18,12 @@ export class TryGate {
 
   /** Resolves with false if another call has the gate. Rejects only with retryable errors. */
   async tryEnter(deadline: number): Promise<boolean> {
+    const { key, owner, ttl, backendTimeout } = this.#request;
     // A backend with a limited pool has no marks, so no run is replaced there, and the gate would only take a connection.
-    if (this.#holds.provider.capacityFor?.(this.#request.key) !== undefined) return true;
-    const { owner, ttl, backendTimeout } = this.#request;
+    if (this.#holds.provider.capacityFor?.(key) !== undefined) return true;
     this.leave();
     try {
-      const lock = new HelperLock(this.#holds, { key: jobGateKeyOf(this.#request.key), owner, ttl, backendTimeout });
+      const lock = new HelperLock(this.#holds, { key: jobGateKeyOf(key), owner, ttl, backendTimeout });
       this.#lock = lock;
       // The call may have left while the request was in flight.
       const hasEntered = (await lock.tryAcquire(deadline)) && this.#lock === lock;
@@ -33,7 +33,6 @@ export class TryGate {
       // Permissions may cover only the job's own key. Any other permanent failure recurs in the attempt for that key.
       if (!isRetryable(error)) return true;
       // The caller knows only the job's key, for which nothing has been sent yet.
-      const { key } = this.#request;
       const { message, cause } = asLockError(error, key);
       throw new LockBackendError(message, { key, cause, retryable: true, noEffect: true });
     }
