@@ -31,13 +31,13 @@ test.each([{}, { mode: "shared" as const }, { limit: 3 }])(
     await locks.withLock(name(), () => {});
     link.dropReplies();
     const stop = new AbortController();
-    const call = locks.acquireAll(keys, { ...options, signal: stop.signal }).catch(() => {});
+    const call = locks.acquireAll(keys, { ...options, signal: stop.signal }).catch((error) => error);
     const heldCount = () => redis.client.exists(...keys.map((key) => `dlock:${key}`));
     await until(async () => (await heldCount()) === keys.length);
     stop.abort();
     link.cut();
     link.heal();
-    await call;
+    expect(await call).toBe(stop.signal.reason);
     await until(async () => (await heldCount()) === 0);
   },
 );
