@@ -1,16 +1,13 @@
 // Measures how the cost of some calls grows with the size of their work.
-//   pnpm --filter bench growth [--only routes,sqlite*] [--rounds 3] [--write]
+//   pnpm --filter bench growth [--only routes,sqlite*] [--rounds 3]
 import { randomUUID } from "node:crypto";
 import { type GrowthCase, growthCases, type Measure } from "./growth/cases.js";
 import { formatRatio } from "./report/format-figure.js";
-import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
-import { writeTable } from "./report/results.js";
 import { checkFilter, isSelected, readSettings } from "./run/settings.js";
 import { startServer } from "./servers/start-server.js";
 
-const { only, rounds, write } = readSettings(process.argv.slice(2));
-if (write && only.length > 0) throw new Error("--write replaces the whole table. Remove --only.");
+const { only, rounds } = readSettings(process.argv.slice(2));
 checkFilter(
   "--only",
   only,
@@ -21,10 +18,6 @@ for (const growthCase of growthCases) {
   if (isSelected(growthCase.name, only)) table.push(await rowOf(growthCase));
 }
 printTable("Growth", table);
-if (write) {
-  writeTable("growth", table);
-  writePage();
-}
 
 /** Uses the lowest cost of all rounds, because the first round is cold and noise only adds to the cost. */
 async function rowOf({ name, server: serverName, sizes, cost, run }: GrowthCase): Promise<string[]> {

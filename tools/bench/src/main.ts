@@ -46,9 +46,7 @@ function subjectNames(comparison: Comparison): string[] {
 
 async function run(comparison: Comparison, { write }: Settings): Promise<void> {
   const chosen = chosenWorkloads(comparison);
-  // The testbed cannot install MySQL, so a run of everything must not depend on it.
-  const isOptedOut = comparison.server === "mysql" && settings.only.length === 0;
-  if (chosen.length === 0 || isOptedOut) return;
+  if (chosen.length === 0) return;
   const server = await startServer(comparison.server);
   const rotation = new Rotation(comparison, server, settings);
   const measurements: Measurement[] = [];

@@ -7,7 +7,7 @@ import { freezeMs, observedRecoveryMs, runStep, type Step, type StepResult } fro
 import { readRows, writeResult, writeTable } from "./report/results.js";
 import { describeRun } from "./run/versions.js";
 import { type BenchServer, startServer } from "./servers/start-server.js";
-import { backendNames, backendOf } from "./subjects/backends.js";
+import { backendNames, backendOf, defaultBackendNames } from "./subjects/backends.js";
 
 const surgeColumns = ["surge", "after the surge", "after a freeze", "peer surge", "peer after the surge"];
 const maxStepMs = 300_000;
@@ -22,7 +22,7 @@ const { values } = parseArgs({
 });
 if (values.write && values.large) throw new Error("--write stores only the default run. Leave out --large.");
 if (values.step === undefined) {
-  const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backendNames);
+  const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : defaultBackendNames);
   const last = values.large ? columnsOf("acquireAll") : surgeColumns;
   const columns = ["backend", "capacity", ...columnsOf("burst"), ...columnsOf("peer"), ...last, "held lock"];
   printRow(columns);

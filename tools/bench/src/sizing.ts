@@ -3,9 +3,11 @@
 import { readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { createLocks, type Lock, type Locks } from "@dlock/core";
+import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
-import { writeTable } from "./report/results.js";
+import { writeResult, writeTable } from "./report/results.js";
 import { checkFilter, isSelected, readSettings } from "./run/settings.js";
+import { describeRun } from "./run/versions.js";
 import { childrenCpu } from "./servers/child-usage.js";
 import { type BenchServer, type ServerName, startServer } from "./servers/start-server.js";
 
@@ -13,7 +15,7 @@ type Fleet = readonly [processes: number, held: number];
 
 /** The interval between renewals at the default ttl. */
 const renewalIntervalMs = 10_000;
-/** The README extrapolates from the small fleet, and checks the results against the larger fleets. */
+/** The larger fleets show whether the costs of the small one can be extrapolated. */
 const small: Fleet = [20, 3_000];
 const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
   ["redis", [small, [100, 10_000], [1_000, 10_000]]],
@@ -24,35 +26,27 @@ const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
 ];
 
 const { only, write } = readSettings(process.argv.slice(2));
-checkFilter(
-  "--only",
-  only,
-  fleets.map(([name]) => name),
-);
+if (write && only.length > 0) throw new Error("--write replaces the whole table. Remove --only.");
+const names = fleets.map(([name]) => name);
+checkFilter("--only", only, names);
+const sizeColumns = ["bytes per held lock", "bytes per released key"];
+const table = [["server", "processes", "held", "lost", "connections", ...sizeColumns, "% of a core", "µs of a lock"]];
 for (const [name, sizes] of fleets) {
   if (!isSelected(name, only)) continue;
-  const table = [
-    [
-      "processes",
-      "held",
-      "lost",
-      "connections",
-      "bytes per held lock",
-      "bytes per released key",
-      "% of a core",
-      "µs of a lock",
-    ],
-  ];
   for (const fleet of sizes) {
     const server = await startServer(name);
     try {
-      table.push((await simulate(server, fleet)).map((figure) => String(Number(figure.toPrecision(3)))));
+      table.push([name, ...(await simulate(server, fleet)).map((figure) => String(Number(figure.toPrecision(3))))]);
     } finally {
       await server.stop();
     }
   }
-  printTable(name, table);
-  if (write) writeTable(`sizing-${name}`, table);
+}
+printTable("Sizing", table);
+if (write) {
+  writeTable("sizing", table);
+  writeResult("sizing", describeRun("sizing", names, undefined), []);
+  writePage();
 }
 
 /** Resolves with a row of the table. The CPU share is for holding all locks, and the µs are per acquire and release. */

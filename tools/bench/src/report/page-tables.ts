@@ -44,12 +44,6 @@ export function throughput(title: string, workload: string): readonly Column[] {
   return [figure(title, workload, "rate"), ["Ratio", ratio]];
 }
 
-/** The mean hand-off, divided by the round trip that was measured at the same time. */
-export const handOffTrips: Column = [
-  "Hand-off",
-  (own) => ratioOf(own("hand-off")?.handOff, own("hand-off")?.pingP50)?.toFixed(1) ?? "",
-];
-
 /** Returns a row for each subject that ran `workload`, with dlock first on each backend. */
 export function subjectTable(results: readonly ComparisonResult[], workload: string, shown: readonly Column[]): Table {
   const rows = results.flatMap(({ comparison }) => {
@@ -109,27 +103,22 @@ export function stripesTable(results: readonly ComparisonResult[]): Table {
   return [["Stock", "Sales per second", "Gain", "Requests per sale", "Longest wait"], ...rows];
 }
 
-const scalingLabels: Readonly<Record<string, string>> = {
-  "acquire-all": "Keys in one `acquireAll`",
-  "waiters-with-owners": "Waiters for one key, in memory",
-  routes: "Patterns in a `route`",
-  "sqlite-permits-at-once": "Permits taken at once, on SQLite",
-  "sqlite-permits-in-turn": "Permits taken in turn, on SQLite",
-  "zookeeper-waiters": "Waiters for one key, on ZooKeeper",
-  "postgres-readers-per-key": "Readers per key, on PostgreSQL",
-  "mariadb-readers-per-key": "Readers per key, on MariaDB",
-};
-
-/** Returns the factors by which costs grow with the size of the work, from the rows of growth.csv. */
-export function scalingTable(growth: Table): Table {
-  const size = (cell = ""): string => columns.rate.format(Number(cell));
-  const rows = growth.map(([name = "", cost, smaller, , larger, , ratio = ""]) => [
-    scalingLabels[name] ?? name,
-    cost === "elapsed" ? "Elapsed time" : "CPU time",
-    `${size(smaller)} → ${size(larger)}`,
-    ratio,
-  ]);
-  return [["Case", "Cost", "Size", "Factor"], ...rows];
+/** Returns the published figures from the rows of sizing.csv. */
+export function sizingTable(sizing: Table): Table {
+  const digits = (value: number | string): string => columns.rate.format(Number(value));
+  const rows = sizing.map(([name = "", processes = "", held = "", lost = "", connections = "", ...costs]) => {
+    const [heldBytes = "", releasedBytes = "", percent, micros] = costs;
+    return [
+      titleOf(name === "postgres" || name === "mariadb" ? `${name}-order` : name),
+      ...[processes, held, lost, connections].map(digits),
+      `${digits(Number(micros) / 1_000)} ms`,
+      `${digits((1_000 * Number(percent)) / Number(held))}%`,
+      ...[heldBytes, releasedBytes].map(digits),
+    ];
+  });
+  const cpu = ["CPU per acquire and release", "Share of a core per 1,000 held locks"];
+  const bytes = ["Bytes per held lock", "Bytes per released key"];
+  return [["Server", "Processes", "Held locks", "Lost", "Connections", ...cpu, ...bytes], ...rows];
 }
 
 /** Returns the results of one subject of a comparison. */

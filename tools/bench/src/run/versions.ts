@@ -17,7 +17,7 @@ const { dependencies } = JSON.parse(readFileSync(new URL("../package.json", impo
   readonly dependencies: Readonly<Record<string, string>>;
 };
 /** These packages are not subjects, or are versioned with dlock. */
-const tools = /^(?:@dlock\/.*|@observablehq\/plot|linkedom)$/;
+const tools = /^(?:@dlock\/.*|@observablehq\/plot|d3-dsv|linkedom)$/;
 
 /** Describes this process's run of a package script. `server` is the name and version that the server reports. */
 export function describeRun(script: string, workloads: readonly string[], server: string | undefined): Run {

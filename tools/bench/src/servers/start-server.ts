@@ -56,6 +56,8 @@ const sessionExitMs = 200;
 /** ZooKeeper would otherwise delete one subject's empty nodes during the turns of the others. */
 const withoutCleanUp = { "-Dznode.container.checkIntervalMs": "3600000" };
 const cleanUpDelayMs = 1_000;
+/** A quorum doubts a member until its data is older than the default `ttl`. Redis reports its uptime in whole seconds. */
+const doubtedMs = 32_000;
 
 const starters = {
   memory: async (): Promise<BenchServer> => ({ url: "memory:bench", stop: () => {} }),
@@ -145,12 +147,8 @@ const starters = {
   "mongodb-replica-set": (): Promise<BenchServer> => startMongoDBReplicaSet(),
   "redis-quorum": async (): Promise<BenchServer> => {
     const quorum = await startRedisQuorum(5, { appendonly: "no" });
+    await Promise.all([warmSlots(quorum.url), delay(doubtedMs)]);
     return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
-  },
-  "redis-quorum-warm": async (): Promise<BenchServer> => {
-    const quorum = await startRedisQuorum(5, { appendonly: "no" });
-    await warmSlots(quorum.url);
-    return basicsOf(quorum);
   },
   "zookeeper-ensemble": async (): Promise<BenchServer> => {
     const ensemble = await startZooKeeperEnsemble(3, withoutCleanUp);

@@ -36,16 +36,19 @@ const transactions = [
   ),
 ] as const;
 const requests = ["requests-25", "requests-100"];
-const uncontended = ["network-1", "network-reused", "round-trips"];
-const contended = ["network-contended", "hand-off"];
-const network = [...uncontended, "network-64", ...contended];
-const loopback = ["uncontended-1", "uncontended-64", "clients-16"];
+const uncontended = ["network-1", "network-64", "round-trips"];
+const contended = ["network-contended", "clients-16"];
 const tuning = [
   "first-lock",
   "cold",
-  ...loopback,
+  "uncontended-1",
   "uncontended-8",
   "uncontended-32",
+  "uncontended-64",
+  "network-256",
+  "network-reused",
+  "network-own-waiters",
+  "clients-16",
   "callers-64",
   "callers-1000",
   "holds-10000",
@@ -64,42 +67,33 @@ const sqlStrategies = [dlock(), withSetting("strategy=for-update"), withSetting(
 
 /** Returns the comparison for a hot key with several callers in each process. */
 function asService(server: Comparison["server"], title: string, others: readonly Subject[]): Comparison {
-  const workloads = ["service", "service-short", ...(server === "mongodb" ? ["service-wide"] : [])];
+  const workloads = ["service", "service-short"];
   return { name: `${server}-service`, title, server, workloads, subjects: [dlock(), dlockWithHandoff(4), ...others] };
 }
 
-/** `waysToWait` are settings of the default strategy. */
-function onSql(server: "postgres" | "mariadb", title: string, waysToWait: readonly string[]): readonly Comparison[] {
+function onSql(server: "postgres" | "mariadb", title: string): readonly Comparison[] {
   const strategy = (name: string, baseline: Subject, workloads: readonly string[]): Comparison => ({
     name: `${server}-${name}`,
     title: `${title}, ${name}`,
     server,
     workloads,
-    extras: name === "version" ? tuning : ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32"],
+    extras:
+      name === "version" ? tuning : ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32", "network-1"],
     subjects: [baseline, dlock(`?strategy=${name}`)],
   });
   return [
-    strategy("version", bare("upsert + delete", lease), [
-      "uncontended-1",
-      ...uncontended,
-      "network-64",
-      "network-own-waiters",
-    ]),
-    strategy("for-update", bare("insert + begin + select for update + commit", forUpdate, true), uncontended),
-    strategy("advisory", bareAdvisory, uncontended),
+    strategy("version", bare("upsert + delete", lease), uncontended),
+    strategy("for-update", bare("insert + begin + select for update + commit", forUpdate, true), ["round-trips"]),
+    strategy("advisory", bareAdvisory, ["round-trips"]),
     {
       name: `${server}-order`,
       title,
       server,
-      workloads: [...contended, "clients-16"],
+      workloads: contended,
       extras: ["clients-16-long", "callers-64"],
-      subjects: [...sqlStrategies, ...waysToWait.map(withSetting), bareAdvisory],
+      subjects: [...sqlStrategies, withSetting("queue=false"), bareAdvisory],
     },
-    asService(server, title, [
-      withSetting("strategy=advisory"),
-      bareAdvisory,
-      bare("Hand-written row lock", forUpdate, true),
-    ]),
+    asService(server, title, [bareAdvisory]),
     {
       name: `${server}-flushes`,
       title,
@@ -116,7 +110,7 @@ export const comparisons: readonly Comparison[] = [
     name: "memory",
     title: "Memory",
     server: "memory",
-    workloads: ["uncontended-1"],
+    workloads: [],
     extras: tuning,
     subjects: [peer("async-mutex", () => import("./memory/async-mutex.js")), dlock()],
   },
@@ -124,7 +118,7 @@ export const comparisons: readonly Comparison[] = [
     name: "redis",
     title: "Redis",
     server: "redis",
-    workloads: [...loopback, ...network, "network-256"],
+    workloads: ["uncontended-1", ...uncontended, ...contended],
     subjects: [
       bareRedis,
       dlock(),
@@ -156,8 +150,8 @@ export const comparisons: readonly Comparison[] = [
     name: "redis-quorum",
     title: "Redis, quorum of five",
     server: "redis-quorum",
-    workloads: ["uncontended-1", "network-1", "network-64", "round-trips", ...contended, "paused-1"],
-    extras: ["uncontended-8", "faulty-8"],
+    workloads: [...uncontended, "network-contended"],
+    extras: ["uncontended-1", "uncontended-8", "paused-1", "faulty-8"],
     subjects: [
       // redlock 5 keeps a minority of the servers between its retries, so a split vote blocks all waiters for the ttl.
       { ...redlock5, toleratesFaults: false, canWait: false },
@@ -165,20 +159,14 @@ export const comparisons: readonly Comparison[] = [
       dlock(),
     ],
   },
-  {
-    name: "redis-quorum-warm",
-    title: "Redis, quorum of five, warm",
-    server: "redis-quorum-warm",
-    workloads: ["uncontended-1", "network-1", "network-64"],
-    subjects: [redisSemaphore, dlock()],
-  },
   asService("redis", "Redis", [verrou, redlock5, redisSemaphore]),
   asService("redis-quorum", "Redis, quorum of five", [redisSemaphore]),
   {
     name: "redis-handoff",
     title: "Redis, local hand-offs",
     server: "redis",
-    workloads: ["callers-64"],
+    workloads: [],
+    extras: ["callers-64"],
     subjects: [dlock(), dlockWithHandoff(32)],
   },
   {
@@ -195,9 +183,9 @@ export const comparisons: readonly Comparison[] = [
     server: "redis",
     workloads: ["network-burst"],
     extras: ["clients-16-long"],
-    subjects: [dlock(), stripes(2), stripes(5), stripes(10)],
+    subjects: [dlock(), stripes(10)],
   },
-  ...onSql("postgres", "PostgreSQL", ["notify=true", "queue=false"]),
+  ...onSql("postgres", "PostgreSQL"),
   {
     name: "postgres-pair",
     title: "PostgreSQL, two processes",
@@ -210,7 +198,8 @@ export const comparisons: readonly Comparison[] = [
     name: "postgres-notify",
     title: "PostgreSQL",
     server: "postgres",
-    workloads: ["network-long-holds"],
+    workloads: [],
+    extras: ["network-long-holds"],
     subjects: [dlock(), withSetting("notify=true")],
   },
   {
@@ -237,12 +226,12 @@ export const comparisons: readonly Comparison[] = [
     extras: requests,
     subjects: transactions,
   },
-  ...onSql("mariadb", "MariaDB", ["queue=false"]),
+  ...onSql("mariadb", "MariaDB"),
   {
     name: "mysql-version",
     title: "MySQL, version",
     server: "mysql",
-    workloads: ["network-1", "network-64", "network-reused"],
+    workloads: ["network-1", "network-64"],
     extras: tuning,
     subjects: [bare("upsert + delete", lease), dlock()],
   },
@@ -252,15 +241,8 @@ export const comparisons: readonly Comparison[] = [
     server: "sqlite",
     workloads: ["uncontended-1"],
     extras: tuning,
-    subjects: [bare("two statements", () => import("./sql/sqlite.js")), dlock()],
-  },
-  {
-    name: "sqlite-peers",
-    title: "SQLite and lock files",
-    server: "sqlite",
-    workloads: [],
-    extras: ["uncontended-1"],
     subjects: [
+      bare("two statements", () => import("./sql/sqlite.js")),
       peer("verrou", () => import("./sql/verrou.js")),
       peer("proper-lockfile", () => import("./sql/proper-lockfile.js")),
       // The workspace has libsql, which dlock would prefer to the driver that comes with Node.
@@ -271,7 +253,7 @@ export const comparisons: readonly Comparison[] = [
     name: "zookeeper",
     title: "ZooKeeper",
     server: "zookeeper",
-    workloads: [...loopback, ...network],
+    workloads: [...uncontended, ...contended],
     extras: tuning,
     subjects: [bare("create + delete", () => import("./zookeeper/bare.js")), dlock(), ...curator],
   },
@@ -279,11 +261,11 @@ export const comparisons: readonly Comparison[] = [
     name: "zookeeper-ensemble",
     title: "ZooKeeper, three servers",
     server: "zookeeper-ensemble",
-    workloads: ["uncontended-1", ...contended],
-    extras: ["uncontended-8", "faulty-8"],
+    workloads: [],
+    extras: ["uncontended-1", "uncontended-8", "network-contended", "faulty-8"],
     subjects: [dlock(), ...curator],
   },
-  asService("zookeeper", "ZooKeeper", curator),
+  asService("zookeeper", "ZooKeeper", []),
   {
     name: "zookeeper-flushes",
     title: "ZooKeeper",
@@ -303,7 +285,7 @@ export const comparisons: readonly Comparison[] = [
     name: "mongodb",
     title: "MongoDB",
     server: "mongodb",
-    workloads: ["cold", "uncontended-1", ...network, "network-own-waiters"],
+    workloads: ["cold", ...uncontended, "network-contended"],
     extras: tuning,
     subjects: [bareMongoDB, dlock()],
   },
@@ -313,7 +295,7 @@ export const comparisons: readonly Comparison[] = [
     title: "MongoDB, three members",
     server: "mongodb-replica-set",
     workloads: [],
-    extras: loopback,
+    extras: ["uncontended-1", "uncontended-64", "clients-16"],
     subjects: [bareMongoDB, dlock()],
   },
 ];

@@ -8,6 +8,11 @@ const sql = ["postgres", "mariadb"].flatMap((server) =>
 /** The comparisons that stand for one kind of server or SQL strategy each. */
 export const backendNames: readonly string[] = ["redis", "redis-quorum", ...sql, "zookeeper", "mongodb"];
 
+/** The backends with their default strategy. */
+export const defaultBackendNames: readonly string[] = backendNames.filter(
+  (name) => !sql.includes(name) || name.endsWith("-version"),
+);
+
 /** Returns the server of a backend, and what to append to its URL. Throws if the name is unknown. */
 export function backendOf(name: string): { readonly server: ServerName; readonly query: string } {
   const server = comparisons.find((each) => each.name === name)?.server;

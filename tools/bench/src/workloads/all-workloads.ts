@@ -80,12 +80,6 @@ export const workloads: readonly Workload[] = [
   load("service", "1 ms round trip, 4 × 16 callers, held for 1 to 9 ms", { ...service, holdMs: 5 }, briefOnNetwork),
   load("service-short", "1 ms round trip, 4 × 16 callers, held for 1 ms", { ...service, holdMs: 1 }, briefOnNetwork),
   load(
-    "service-wide",
-    "1 ms round trip, 8 × 8 callers, held for 1 to 9 ms",
-    { ...service, clients: 8, callers: 8, holdMs: 5 },
-    briefOnNetwork,
-  ),
-  load(
     "network-own-waiters",
     "1 ms round trip, 8 callers of one process, held for 1 to 169 ms",
     { callers: 8, keys: "one", holdMs: 85 },
@@ -96,12 +90,6 @@ export const workloads: readonly Workload[] = [
     "1 ms round trip, a burst of 200 callers of one process, held for 20 ms",
     { callers: 200, keys: "one", holdMs: 20, burst: true },
     network,
-  ),
-  load(
-    "hand-off",
-    "10 ms round trip, 16 clients, held for 1 to 19 ms",
-    { ...clients, holdMs: 10 },
-    { roundTripMs: 10, once: true },
   ),
   load("paused-1", "Two of five servers are paused, 1 in flight", { callers: 1, keys: "new", fault: "paused" }),
   load("faulty-8", "One server was killed, 8 in flight", { callers: 8, keys: "new", fault: "killed" }),

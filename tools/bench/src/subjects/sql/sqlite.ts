@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import Database from "libsql";
+import { DatabaseSync } from "node:sqlite";
 import { type OpenLocker, takenError } from "../locker.js";
 
 /** Runs two synchronous statements on a file that is opened with dlock's settings. */
 export const open: OpenLocker = async (url) => {
-  const database = new Database(url.replace(/^sqlite:/, ""));
+  const database = new DatabaseSync(url.replace(/^sqlite:/, ""));
   database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
   database.exec("CREATE TABLE IF NOT EXISTS bare_lease (name TEXT PRIMARY KEY, owner TEXT, ends INTEGER)");
   const take = database.prepare(
