@@ -82,9 +82,10 @@ export const renewal: readonly ConformanceTest[] = [
       const key = context.key();
       // Use a ttl that dwarfs the delays of a busy machine. It does not scale with the pace, because an adapter may
       // drop a connection whose replies take many seconds. A session keeps the timeout that the harness set.
-      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 5_000) });
-      // Proving that a session is alive may take two round trips.
-      const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
+      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 6_000) });
+      // Proving that a session is alive may take two round trips. A client with one SQL connection cannot overlap its
+      // renewals, and loses its lease at 0.45. Stay far from that, because each stall of the machine adds to the delay.
+      const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.35;
       peer.link.delay((lock.ttl * share) / 2);
       for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
       peer.link.heal();
