@@ -7,10 +7,10 @@ process.env["DLOCK_TEST_BACKENDS"] ||= "redis,zookeeper";
 export default defineConfig({
   test: {
     include: ["tools/interop/test/*.test.ts"],
-    globalSetup: ["packages/testbed/dist/vitest.js"],
+    globalSetup: ["packages/testbed/dist/vitest.js", "tools/interop/src/build-contenders.ts"],
     setupFiles: ["packages/testbed/dist/vitest-uncaught.js"],
     pool: "forks",
-    // The pairs measure their shares, and the first test of a language builds its contender.
+    // The pairs measure their shares, which other tests would disturb.
     fileParallelism: false,
     testTimeout: 300_000,
     hookTimeout: 120_000,

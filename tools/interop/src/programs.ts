@@ -6,7 +6,8 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-export type Language = "node" | "python" | "go" | "java";
+export const languages = ["node", "python", "go", "java"] as const;
+export type Language = (typeof languages)[number];
 
 /** A contender that is ready to start. */
 export interface Program {
