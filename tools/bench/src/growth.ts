@@ -7,7 +7,8 @@ import { printTable } from "./report/print-table.js";
 import { checkFilter, isSelected, readSettings } from "./run/settings.js";
 import { startServer } from "./servers/start-server.js";
 
-const { only, rounds } = readSettings(process.argv.slice(2));
+const { only, rounds, write } = readSettings(process.argv.slice(2));
+if (write) throw new Error("These figures are not published. Remove --write.");
 checkFilter(
   "--only",
   only,

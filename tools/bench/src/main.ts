@@ -9,10 +9,14 @@ import { workloadTable } from "./report/workload-table.js";
 import { startServer } from "./servers/start-server.js";
 import { comparisons } from "./subjects/all-comparisons.js";
 import type { Comparison } from "./subjects/comparison.js";
+import { jvmVersions } from "./subjects/jvm.js";
 import { workloads } from "./workloads/all-workloads.js";
 import type { Workload } from "./workloads/workload.js";
 
 const settings = readSettings(process.argv.slice(2));
+if (settings.write && jvmVersions().length === 0) {
+  throw new Error("The published results include Redisson and Curator. Run: mvn -f tools/bench/java");
+}
 const selected = settings.report ? [] : comparisons.filter(({ name }) => isSelected(name, settings.only));
 if (!settings.report) {
   checkFilter(
@@ -46,7 +50,9 @@ function subjectNames(comparison: Comparison): string[] {
 
 async function run(comparison: Comparison, { write }: Settings): Promise<void> {
   const chosen = chosenWorkloads(comparison);
-  if (chosen.length === 0) return;
+  // Debian does not package MySQL, so a casual run of everything must not depend on it.
+  const isOptedOut = comparison.server === "mysql" && settings.only.length === 0 && !write;
+  if (chosen.length === 0 || isOptedOut) return;
   const server = await startServer(comparison.server);
   const rotation = new Rotation(comparison, server, settings);
   const measurements: Measurement[] = [];

@@ -60,7 +60,7 @@ ${markdown(summaryTable(results), 1)}
 
 The figures come from ${machineOf(results)}.
 
-- **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. SQL and ZooKeeper were measured without [disk flushes](../tools/bench/RESULTS.md#disk-flushes), so expect less from them in production. MongoDB was measured with flushes.
+- **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one round trip to acquire on every backend. SQL and ZooKeeper were measured without [disk flushes](../tools/bench/RESULTS.md#disk-flushes), so expect less from them in production. MongoDB was measured with flushes.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key with several callers in each process,** as in a web server, choose Redis or SQL, where [one request passes the lock on](locks.md#the-order-of-waiters). [Local hand-offs](#local-hand-offs) are faster still, on any backend.
 - **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).`;
@@ -168,11 +168,11 @@ ${markdown(stripesTable(results), 1)}`;
 function overload(): string {
   return `## Overload
 
-This table shows what happens when one process [makes more calls than it can complete](../../docs/performance.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. With one Redis server, the process's CPU is the limit, so that row varies widely between runs.
+This table shows what happens when one process [makes more calls than it can complete](../../docs/performance.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. With one Redis server, the process's CPU is the limit, so its surge and its recoveries vary widely between runs.
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
-- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it. It comes from another program than the figures [on loopback](#on-loopback), so do not compare the two.
+- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it.
 - The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
 - The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
 - The peer gets the same surge, and its figure is a share of dlock's capacity too. It is redis-semaphore on Redis, and the bare driver elsewhere. Only calls that get their lock within two seconds count.
@@ -231,7 +231,7 @@ function written(heading: string, nextHeading?: string): string {
 function sizing(): string {
   return `## Sizing
 
-This is what a fleet costs its server. The simulated processes hold their locks at the default \`ttl\`, and acquire them at different times, so no renewals are batched, which is the worst case. SQL uses the \`version\` strategy.
+This is what a fleet costs its server. The simulated processes hold their locks at the default \`ttl\`, and acquire them at different times, so no renewals are batched, which is the worst case. SQL uses the \`version\` strategy, and each row comes from one run.
 
 ${markdown(sizingTable(readRows("sizing")), 1)}
 
@@ -253,7 +253,7 @@ function method(results: readonly ComparisonResult[]): string {
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has four connections, as dlock has, and the hand-written advisory lock has 20. Unlike dlock, neither prepares its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}.
 - All figures come from one commit, on ${machineOf(results)}.
-- ZooKeeper's JVM is tuned for a fast start instead of throughput.
+- All libraries lock at ZooKeeper's root, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the date, the commit and the versions of all libraries and servers. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
 `;
