@@ -80,12 +80,14 @@ export const renewal: readonly ConformanceTest[] = [
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const [holder, others] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
+      // A client's first lock can start a cleanup with a short timeout. If that ran on the slow link, it would time out
+      // and take the client's only connection with it.
+      await holder.withLock(context.key(), () => {});
       // Use a ttl that dwarfs the delays of a busy machine. It does not scale with the pace, because an adapter may
       // drop a connection whose replies take many seconds. A session keeps the timeout that the harness set.
-      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 6_000) });
-      // Proving that a session is alive may take two round trips. A client with one SQL connection cannot overlap its
-      // renewals, and loses its lease at 0.45. Stay far from that, because each stall of the machine adds to the delay.
-      const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.35;
+      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 5_000) });
+      // Proving that a session is alive may take two round trips.
+      const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
       peer.link.delay((lock.ttl * share) / 2);
       for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
       peer.link.heal();
