@@ -91,12 +91,7 @@ export const cleanup: readonly ConformanceTest[] = [
         await assert.rejects(other.acquire(key, { limit: options.limit, waitTimeout: 1 }), "a full lock was granted");
         await Promise.all(held.map((lock) => lock.release()));
       }
-      // This waits in real time, because the round trips of another client could leave data of their own.
-      const isEmpty = async (): Promise<boolean> => (await newResidue(context, before)).length === 0;
-      await until(isEmpty, context.ttl + context.slackMs, "an empty store").catch(async (error: unknown) => {
-        assert.deepEqual(await newResidue(context, before), []);
-        throw error;
-      });
+      await assertNoNewResidue(context, before, context.ttl + context.slackMs);
     },
   },
   {
@@ -121,7 +116,8 @@ export const cleanup: readonly ConformanceTest[] = [
         await context.assertFree(other, context.key());
         await sleep(5);
       }
-      assert.deepEqual(await newResidue(context, before), []);
+      // A quorum replies before its slowest member has seen the other client's last lock come and go.
+      await assertNoNewResidue(context, before, context.slackMs);
     },
   },
 ];
@@ -164,6 +160,15 @@ function concurrentModes({ harness }: TestContext): readonly { readonly mode: Lo
     ...(modes.includes("shared") ? [{ mode: "shared", limit: 1 } as const] : []),
     ...(modes.includes("semaphore") ? [{ mode: "exclusive", limit: 2 } as const] : []),
   ];
+}
+
+/** This waits in real time, because the round trips of another client could leave data of their own. */
+async function assertNoNewResidue(context: TestContext, before: readonly string[], withinMs: number): Promise<void> {
+  const isEmpty = async (): Promise<boolean> => (await newResidue(context, before)).length === 0;
+  await until(isEmpty, withinMs, "an empty store").catch(async (error: unknown) => {
+    assert.deepEqual(await newResidue(context, before), []);
+    throw error;
+  });
 }
 
 async function newResidue(context: TestContext, before: readonly string[]): Promise<readonly string[]> {
