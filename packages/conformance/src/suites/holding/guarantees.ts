@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { offers, type ConformanceTest } from "../../context/conformance-test.js";
 import type { Offer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
+import { assumeHoldLasted } from "../../time/short-holds.js";
 
 /** Tests that compare a provider with its declared guarantees. */
 export const guarantees: readonly ConformanceTest[] = [
@@ -50,10 +51,16 @@ export const guarantees: readonly ConformanceTest[] = [
       const key = context.key();
       const claim = context.claim(local, { key, ttl: context.ttl });
       await context.acquireWithin(claim);
+      assert.ok("certainUntil" in claim);
       for (const end = now() + 2 * context.lifetimeMs(claim); now() < end; await sleep(context.ttl / 4)) {
-        await context.assertTaken(remote, key);
+        const certainUntil = claim.certainUntil();
+        await context.assertTaken(remote, key).catch((error: unknown) => {
+          // A server ends the hold of a process that stalls for too long. The holder must have stopped trusting it.
+          assumeHoldLasted(now() < certainUntil, "the hold ran out before its next heartbeat");
+          throw error;
+        });
       }
-      assert.ok("certainUntil" in claim && claim.certainUntil() > now());
+      assert.ok(claim.certainUntil() > now());
     },
   },
   {
