@@ -7,7 +7,7 @@ process.env["DLOCK_TEST_BACKENDS"] ||= "redis,zookeeper";
 export default defineConfig({
   test: {
     include: ["tools/interop/test/*.test.ts"],
-    globalSetup: ["packages/testbed/dist/vitest.js", "tools/interop/src/build-contenders.ts"],
+    globalSetup: ["packages/testbed/dist/vitest.js", `${import.meta.dirname}/src/build-contenders.ts`],
     setupFiles: ["packages/testbed/dist/vitest-uncaught.js"],
     pool: "forks",
     // The pairs measure their shares, which other tests would disturb.
