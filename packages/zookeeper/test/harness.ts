@@ -33,6 +33,13 @@ export const common: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   timing: { ttl: sessionTimeout, slack: 1_000, deadWaiter: sessionTimeout + 200, idle: 0 },
 };
 
+/**
+ * This test's slow link uses up two thirds of a session timeout. With the usual timeout, a busy machine that stalls for
+ * half a second would use up the rest, so the test gets a longer session.
+ */
+export const slowLinkTest = "renewal/late-answer";
+export const longSession = { sessionTimeout: 3 * sessionTimeout };
+
 /** Different URLs for the same locks. */
 function aliasesOf(url: string, options?: ZooKeeperOptions): readonly Alias[] {
   const { host } = new URL(url.replace(/^\w+:/, "http:"));

@@ -1,7 +1,16 @@
 import { conformance, type Harness, portion, spawnHolder } from "@dlock/conformance";
 import { isSelected, openZooKeeper } from "@dlock/testbed";
 import { afterAll, describe, test } from "vitest";
-import { common, guarantees, harnessOf, reaping, sessionTimeout, tickTime } from "../harness.js";
+import {
+  common,
+  guarantees,
+  harnessOf,
+  longSession,
+  reaping,
+  sessionTimeout,
+  slowLinkTest,
+  tickTime,
+} from "../harness.js";
 
 /** Runs the wanted conformance tests on one server. */
 export function standaloneConformance(isWanted: (id: string) => boolean): void {
@@ -23,7 +32,13 @@ export function standaloneConformance(isWanted: (id: string) => boolean): void {
             String(tickTime),
           ),
       },
-      isWanted,
+      (id) => isWanted(id) && id !== slowLinkTest,
+    );
+    const isSlowLinkTest = (id: string) => isWanted(id) && id === slowLinkTest;
+    conformance(
+      test.concurrent,
+      { ...common, ...harnessOf(zookeeper, longSession), name: "zookeeper" },
+      isSlowLinkTest,
     );
 
     describe("without an order", () => {
@@ -35,7 +50,10 @@ export function standaloneConformance(isWanted: (id: string) => boolean): void {
         guarantees: { ...guarantees, order: "none", modes: ["exclusive"] },
       };
       const lostRelease = "faults/lost-release";
-      conformance(test.concurrent, harness, (id) => isWanted(id) && id !== lostRelease && portion(0, 3)(id));
+      const isHere = (id: string) => isWanted(id) && portion(0, 3)(id);
+      conformance(test.concurrent, harness, (id) => isHere(id) && id !== lostRelease && id !== slowLinkTest);
+      const withLongSession = { ...harness, ...harnessOf(zookeeper, { order: "none", ...longSession }) };
+      conformance(test.concurrent, withLongSession, (id) => isHere(id) && id === slowLinkTest);
 
       // This release must read who owns the node before it may delete it. If no reply arrives, only the end of the
       // session frees the lock: the client notices the silence within one session timeout, and tries to reconnect for
