@@ -79,10 +79,7 @@ describe.each(semaphoreBackends)("on %s", (backend) => {
 
     held.push(await take(ours, 3));
     expect(await take(ours, 3)).toBeUndefined();
-    for (const limit of [1, 2, 3]) {
-      const outcome = await take(theirs, limit).catch((error: { code: string }) => error.code);
-      expect([undefined, "LOCK_CONFIG"]).toContain(outcome);
-    }
+    for (const limit of [1, 2, 3]) expect(await take(theirs, limit)).toBeUndefined();
 
     for (const lock of held) expect(await lock?.release()).toBe(true);
     expect(await theirs.withLock(key, { limit: 3 }, () => "ran")).toBe("ran");

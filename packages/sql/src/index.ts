@@ -17,7 +17,6 @@ export {
   type LockedTask,
   type LockedTransactionOptions,
   type TransactionalDatabase,
-  type TransactionalDatabase as TransactionalKnex,
 } from "./locked-transaction/locked-transaction.js";
 export type { TransactionLibrary, TransactionOf } from "./locked-transaction/libraries/transaction-of.js";
 export { allowNestedTransactions } from "./locked-transaction/nesting.js";

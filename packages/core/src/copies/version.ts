@@ -1,2 +1,2 @@
 /** The version of this package. `release:next` writes this line. */
-export const version: string = "0.15.0";
+export const version: string = "0.16.0";

@@ -26,14 +26,15 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
     await lock({ locks });
   });
 
-  test.each([
-    [undefined, "createLocks(sqlProvider(knex))"],
-    [{ waitTimeout: 0, table: "t", schema: "s" }, "createLocks(sqlProvider(knex, { table: 't', schema: 's' }))"],
-  ])("is required, and the error for %j shows how to create it", async (options, advice) => {
-    const knex = await application.knex();
-    const locking = knex.transaction((trx) => lockInTransaction(trx, "7", options as never));
-    await expect(locking).rejects.toMatchObject({ field: "locks", message: expect.stringContaining(advice) });
-  });
+  test.each([undefined, { waitTimeout: 0 }])(
+    "is required, and the error for %j shows how to create it",
+    async (options) => {
+      const advice = "createLocks(sqlProvider(db))";
+      const knex = await application.knex();
+      const locking = knex.transaction((trx) => lockInTransaction(trx, "7", options as never));
+      await expect(locking).rejects.toMatchObject({ field: "locks", message: expect.stringContaining(advice) });
+    },
+  );
 
   test("follows their default waitTimeout, unless the call has its own", async () => {
     const knex = await application.knex();

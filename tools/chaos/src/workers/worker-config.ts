@@ -19,8 +19,6 @@ export interface WorkerConfig {
   readonly localHandoffs?: number | undefined;
   /** If true, nearly all callers of the worker share a claim and hold the lock briefly. */
   readonly hasHotKey?: boolean | undefined;
-  /** If true, the calls for one semaphore pass different limits. */
-  readonly changesLimits?: boolean | undefined;
   /** If true, the worker takes many keys at once, so that the attempts share requests. */
   readonly usesBatches?: boolean | undefined;
   /** If true, the worker passes each exclusive lock through a ticket, or holds it under an id. */
