@@ -95,3 +95,59 @@ describe("a system suspend", () => {
     await expect(locks.tryAcquire("k2")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
 });
+
+describe.each(["the uptime", "the wall clock alone"])("with %s", (source) => {
+  const { now } = Date;
+  let [elapsedMs, sleptMs] = [0, 0];
+  /** How long the process is stopped before and after each further reading of a clock. */
+  let stalls: number[] = [];
+
+  function read(clock: () => number): number {
+    elapsedMs += stalls.shift() ?? 0;
+    const time = clock();
+    elapsedMs += stalls.shift() ?? 0;
+    return time;
+  }
+
+  async function loadInstant() {
+    vi.resetModules();
+    return (await import("../../../src/time/instant.js")).Instant;
+  }
+
+  beforeEach(() => {
+    vi.spyOn(process, "uptime").mockImplementation(() => elapsedMs / 1_000);
+    Date.now = () => read(() => elapsedMs + sleptMs);
+    vi.doMock("node:os", () => ({
+      uptime() {
+        if (source !== "the uptime") throw new Error("uv_uptime returned ENOSYS");
+        return read(() => elapsedMs + sleptMs) / 1_000;
+      },
+    }));
+  });
+  afterEach(() => {
+    Date.now = now;
+    vi.restoreAllMocks();
+    vi.doUnmock("node:os");
+  });
+
+  test("no pattern of stalls is taken for a suspend", async () => {
+    const Instant = await loadInstant();
+    for (let pattern = 0; pattern < 2 ** 16; pattern++) {
+      // A suspend makes the next instant read both clocks again.
+      sleptMs += 60_000;
+      stalls = Array.from({ length: 16 }, (_, bit) => ((pattern >> bit) & 1) * 5_000);
+      const instant = new Instant();
+      elapsedMs += 1;
+      if (instant.suspendedSince || instant.suspendedSince) expect.fail(`stalls ${pattern.toString(2)}`);
+    }
+  });
+
+  test.each([0, 1, 2, 3, 4, 5])("a long stall at step %i does not hide a shorter suspend", async (step) => {
+    const Instant = await loadInstant();
+    stalls = [...Array<number>(step).fill(0), 60_000];
+    const instant = new Instant();
+    stalls = [];
+    sleptMs += 5_000;
+    expect(instant.suspendedSince).toBe(true);
+  });
+});
