@@ -1,9 +1,10 @@
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type LockProvider, type Locks } from "@dlock/core";
+import type { LeaseClaim } from "@dlock/core/adapter";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { acquireById, extendById, inspectById, releaseById, type RequestOptions } from "@dlock/core/recipes";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { never, useVirtualTime } from "../support.js";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { faulty, never, useVirtualTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
 useVirtualTime();
@@ -266,7 +267,7 @@ test("a call whose lock expired before the reply shares the lock that the id has
   backend.next = [undefined, "slow"];
   const slow = acquireById(locks, "k", "id", { ttl: 500 });
   await sleep(600);
-  const { fencingToken } = await acquireById(locks, "k", "id", minute);
+  const { fencingToken } = await acquireById(await createLocks(backend.provider), "k", "id", minute);
   expect(await slow).toEqual({ fencingToken, isNew: false });
 });
 
@@ -332,3 +333,64 @@ test("during a forced release, the id and no other can release the lock, which e
   expect(await Promise.race([forced, sleep(1_000)])).toMatchObject({ certain: true });
   expect((await locks.inspect("k")).holders).toEqual([]);
 });
+
+describe.each<[string, () => LockProvider]>([
+  ["memory", memoryProvider],
+  ["a slow backend", () => slowProvider()],
+  ["a backend that polls", () => slowProvider({ waitTurn: undefined })],
+])("on %s, concurrent calls with one id", (_, create) => {
+  const timeouts = [0, 100, Number.POSITIVE_INFINITY];
+  const reserve = (locks: Locks, waitTimeout: number) => acquireById(locks, "seat", "cart", { ...minute, waitTimeout });
+
+  test.each(timeouts.flatMap((first) => timeouts.map((second) => [first, second] as const)))(
+    "with a waitTimeout of %d and %d share the lock, however far apart they begin",
+    async (first, second) => {
+      for (let gapMs = 0; gapMs < 150; gapMs += 7) {
+        const locks = await createLocks(create());
+        const later = gapMs === 0 ? reserve(locks, second) : sleep(gapMs).then(() => reserve(locks, second));
+        const holds = await Promise.all([reserve(locks, first), later]);
+        expect(holds.map(({ isNew }) => isNew).toSorted((a, b) => Number(a) - Number(b))).toEqual([false, true]);
+        expect(holds[0].fencingToken).toBe(holds[1].fencingToken);
+      }
+    },
+  );
+
+  test("are refused in their own time while a stranger holds the key, and share it once that holder has left", async () => {
+    const provider = create();
+    const [locks, stranger] = [await createLocks(provider), await createLocks(provider)];
+    const held = await stranger.acquire("seat");
+    const patient = reserve(locks, Number.POSITIVE_INFINITY);
+    const startedAt = performance.now();
+    const refusals = await Promise.allSettled([0, 0, 0, 200].map((waitTimeout) => reserve(locks, waitTimeout)));
+    expect(refusals).toMatchObject(Array(4).fill({ reason: { code: "LOCK_TIMEOUT" } }));
+    expect(performance.now() - startedAt).toBeLessThan(350);
+    await held.release();
+    const [hasty, first] = await Promise.all([reserve(locks, 0), patient]);
+    expect(hasty.fencingToken).toBe(first.fencingToken);
+  });
+});
+
+/** Each request takes effect after 10 ms, and its reply takes 20 ms more. */
+function slowProvider(overrides: object = {}): LockProvider {
+  const inner = memoryProvider();
+  const slowly = async <Reply>(send: () => Promise<Reply>) => {
+    const reply = await sleep(10).then(send);
+    return sleep(20).then(() => reply);
+  };
+  return faulty(
+    {
+      claim(_, make) {
+        const claim = make();
+        return {
+          tryAcquire: (deadline) => slowly(() => claim.tryAcquire(deadline)),
+          transfer: (...args) => slowly(() => claim.transfer!(...args)),
+          waitTurn: (signal) => claim.waitTurn!(signal),
+          renew: (ttl) => claim.renew!(ttl),
+          release: () => claim.release(),
+          ...overrides,
+        } satisfies LeaseClaim;
+      },
+    },
+    inner,
+  );
+}
