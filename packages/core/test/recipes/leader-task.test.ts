@@ -1,7 +1,7 @@
 import { aborted } from "node:util";
 import { createLocks, type LockEvents, type LockProvider, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
-import { leader, type LeaderTask, type LockTerm } from "@dlock/core/recipes";
+import { leader, type LeaderTask, type LockTerm, once, runNow } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
 import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
 
@@ -166,4 +166,19 @@ test("the signal of a loop's term aborts with the loop body, and an election can
     if (signals.push(signal) === 2) break;
   }
   expect(signals.map((signal) => signal.aborted)).toEqual([true, true]);
+});
+
+test("a job with the name of the leader around it is refused, but one that meets a manual run is skipped", async () => {
+  const { locks } = await open();
+  const tick = (name: string) => once(locks, name, { every: 1_000 }, () => "ran");
+  const stop = new AbortController();
+  let outcomes: unknown;
+  await leader(locks, "report", { signal: stop.signal }, async () => {
+    const nested = locks.withLock("other", () => tick("report"));
+    outcomes = await Promise.allSettled([tick("report"), nested, runNow(locks, "report", () => {}), tick("invoices")]);
+    stop.abort();
+  });
+  const refused = { reason: { code: "LOCK_REENTRY", message: expect.stringContaining("Give the job another name") } };
+  expect(outcomes).toMatchObject([refused, refused, refused, { value: { result: "ran" } }]);
+  expect(await locks.withLock("report", () => tick("report"))).toBeUndefined();
 });

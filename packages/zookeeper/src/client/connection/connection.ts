@@ -1,4 +1,4 @@
-import { delay, Instant, isError, monotonicNow } from "@dlock/core/adapter";
+import { delay, Instant, isError, monotonicNow, onExitDuringClose } from "@dlock/core/adapter";
 import { currentTls } from "@dlock/core/tls";
 import { readReply, readWatchedPath, watchXid } from "../protocol/reply.js";
 import {
@@ -67,6 +67,8 @@ export class Connection {
     });
     this.serving = Promise.race([loggedIn, failed]).then(() => this);
     this.serving.catch(() => {});
+    // Without this request, the session would keep the caller's lock until it expires.
+    void this.closed.then(onExitDuringClose(() => this.#finishSession()));
   }
 
   /** The requested session or, once the server has accepted it, the session that the server granted. */
@@ -118,8 +120,13 @@ export class Connection {
     const reason = new Error("the client closed the session");
     if (this.#stage === "accepted") await this.#calls.send(closeSession()).catch(() => {});
     // The server reads this request after it has granted the session, however long that takes.
-    if (this.#stage === "requested") this.#socket?.finish(closeSession().request);
+    if (this.#stage === "requested") this.#finishSession();
     this.drop(reason);
+  }
+
+  /** Sends the request that closes the session at once, and does not wait for its reply. */
+  #finishSession(): void {
+    if (this.isSessionRequested) this.#socket?.finish(closeSession().request);
   }
 
   /** Resolves when the client has waited `ms` without any reply from the server, or when the connection is closed. */
@@ -140,7 +147,7 @@ export class Connection {
     await this.untilUnresponsive(ms);
     if (this.#replyTimeoutMs !== ms) return;
     // The server may still create the new session. Close that too, because this client would never use it.
-    if (this.#stage === "requested" && this.#session.id === 0n) this.#socket?.finish(closeSession().request);
+    if (this.#stage === "requested" && this.#session.id === 0n) this.#finishSession();
     this.drop(new Error(`no answer for ${Math.round(ms)} ms`));
   }
 
