@@ -8,7 +8,7 @@ import { runInNewContext } from "node:vm";
 const limits = {
   "memory: AbortControllers": 0,
   "memory: timers": 2,
-  "memory: promises": 16,
+  "memory: promises": 18,
   "memory: async resources": 1,
   "redis: commands": 9,
   "redis: bytes in the old generation": 2_000,

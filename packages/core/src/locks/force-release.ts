@@ -38,7 +38,7 @@ export async function forceRelease(
     throw new LockConfigError({ field: "forceRelease", value: key, accepted, key, message });
   }
   const send = <Reply>(call: () => Promise<Reply>): Promise<Reply> => {
-    coordinator.checkOpen(key, "forceRelease");
+    coordinator.closing.checkOpen(key, "forceRelease");
     return callBackend(call, backendTimeout, key);
   };
   const knownTokens = fencingToken === undefined ? [] : [fencingToken];

@@ -40,7 +40,7 @@ export async function anyStripe(
     return target?.key === choice.keyOf(stripe) && target.coordinator === first?.coordinator;
   };
   let canChoose = isForeseen(start);
-  const enclosingKeys = canChoose && !options.detached ? first?.coordinator.enclosingKeys() : undefined;
+  const enclosingKeys = canChoose && !options.detached ? first?.coordinator.reentry.enclosingKeys() : undefined;
   const own = new Set(enclosingKeys?.flatMap((key) => stripeIn(key, choice)));
   for (const stripe of own) excluded.add(stripe);
 

@@ -114,13 +114,12 @@ test("of all routes that fit a key, the most specific one decides, whatever thei
   }
 });
 
-test("the limit of a hundred counts owners: each has slots for all its readers, and one that leaves admits one more", async () => {
+test("a hundred readers with distinct owners have claims, and one that leaves admits one more", async () => {
   await using locks = await createLocks("memory:");
   await locks.acquire("k");
-  const owners = Array.from({ length: 110 }, (_, owner) => owner).toSpliced(100, 0, 0);
-  for (const owner of owners) {
+  for (let owner = 0; owner < 110; owner++) {
     locks.acquire("k", { mode: "shared", owner: `${owner}`, waitTimeout: owner === 0 ? 100 : 500 }).catch(() => {});
   }
-  const waiterCountAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters.length);
-  expect([await waiterCountAfter(50), await waiterCountAfter(100)]).toEqual([101, 100]);
+  const waitersAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters);
+  expect([(await waitersAfter(50)).length, (await waitersAfter(100)).at(-1)]).toMatchObject([100, { owner: "100" }]);
 });

@@ -16,6 +16,10 @@ export class StatusLookup {
     this.#provider = provider;
   }
 
+  get canInspect(): boolean {
+    return this.#provider.inspect !== undefined;
+  }
+
   /**
    * Resolves with the lock's status, or with `undefined` if the lookup fails or too many lookups are in flight. Never
    * rejects.

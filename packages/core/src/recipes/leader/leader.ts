@@ -123,7 +123,11 @@ async function* campaign(
       lock = await locks.acquire(name, { ttl: lease, owner, signal, ...unlimited, ...internal });
     } catch (error) {
       if (signal?.aborted) return;
-      if (error instanceof LockReentryError && error.key && scopeOf(locks)?.coordinator.isInsideSection(error.key)) {
+      if (
+        error instanceof LockReentryError &&
+        error.key &&
+        scopeOf(locks)?.coordinator.reentry.isInsideSection(error.key)
+      ) {
         const message = `"${error.key}" is already held by the enclosing task, so a campaign for it could deadlock. Start the leader outside that task, or give the election another name.`;
         throw new LockReentryError(error.key, { message });
       }

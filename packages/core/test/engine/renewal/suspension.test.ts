@@ -91,7 +91,8 @@ describe("a system suspend", () => {
     const lock = await locks.acquire("k");
     lock.throwIfLost();
     expect(suspensionsLeft).toBe(-1);
-    suspensionsLeft = 2;
+    // A try repeats its attempt once, and each attempt asks twice.
+    suspensionsLeft = 4;
     await expect(locks.tryAcquire("k2")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
 });

@@ -19,7 +19,12 @@ async function withSessions() {
     },
   });
   const locks = await createLocks(provider, { owner: "me" });
-  return { backend, locks, expire: (owner = "me") => sessions.get(owner)!.abort(new Error("expired")) };
+  return {
+    backend,
+    locks,
+    claims: provider.claims,
+    expire: (owner = "me") => sessions.get(owner)!.abort(new Error("expired")),
+  };
 }
 
 test("waiters keep their order when their sessions end, and the failure is retryable", async () => {
@@ -35,13 +40,24 @@ test("waiters keep their order when their sessions end, and the failure is retry
   expect(backendFailed.mock.calls[0]).toMatchObject([{ error: { key: "k", retryable: true } }]);
 });
 
+test("after a session has ended, all new claims are opened together and in order", async () => {
+  const { expire, locks, claims } = await withSessions();
+  for (const ttl of [1_000, 2_000, 3_000, 4_000, 5_000]) void locks.acquire("k", { ttl }).catch(() => {});
+  await sleep(10);
+  expire();
+  await sleep(100);
+  expect(claims.slice(5)).toMatchObject(claims.slice(0, 5).map(({ ttl }) => ({ ttl })));
+  await locks.close();
+});
+
 test("calls may start and end before the next claim is created", async () => {
   const { backend, expire, locks } = await withSessions();
   const read = (waitTimeout: number) => locks.withLock("k", { mode: "shared", waitTimeout }, () => "read");
-  const calls = [read(11), read(1_000)];
+  const calls = [read(13), read(1_000)];
   await sleep(10);
   backend.state = "free";
   expire();
+  await sleep(0);
   const outcomes = await Promise.allSettled([...calls, read(1_000)]);
   expect(outcomes).toMatchObject([{ status: "rejected" }, { value: "read" }, { value: "read" }]);
 });
@@ -53,6 +69,7 @@ test("what a claim learned before its session ended does not make a later call c
   await sleep(10);
   backend.state = "free";
   expire();
+  await sleep(0);
   const contended = vi.fn();
   locks.on("contended", contended);
   await Promise.all([first, read()]);
