@@ -1,4 +1,5 @@
-import { isReplyOverdue, type Silence } from "../../../api/timeout-error.js";
+import { isReplyOverdue, maxHiccupMs, type Silence } from "../../../api/timeout-error.js";
+import { monotonicNow } from "../../../time/clock.js";
 import type { LatencyEstimate } from "../../../time/latency-estimate.js";
 import type { Bid } from "../bid.js";
 import type { Outage, Waiter } from "../waiter.js";
@@ -15,6 +16,13 @@ export function outageOf(bids: readonly Bid[]): Outage {
     // The bids are admitted in order, so the first one tells.
     noEffect: bids[0]?.hasSent !== true,
   };
+}
+
+/** True if a request has failed, or has been without a reply for much longer than a busy server needs. */
+export function isInOutage(bids: readonly Bid[], latency: LatencyEstimate): boolean {
+  const { since, failure } = outageOf(bids);
+  const silentMs = monotonicNow() - since;
+  return failure !== undefined || (silentMs > maxHiccupMs && latency.isOverdue(silentMs));
 }
 
 /** Returns how long a call that has timed out was waiting for a reply, if it was. */
