@@ -92,7 +92,8 @@ export interface Alias {
 /**
  * An optional method of a provider or a claim. `waiting: "push"` implies `waitTurn`, so it need not be listed. A
  * backend with `waiting: "poll"` may also have `waitTurn`, to poll more cheaply than with `tryAcquire`.
- * `missingAtRelease` is a property, and declares that the release of a lone hold reports its loss.
+ * `missingAtRelease` is a property, and declares that the release of a lone hold reports its loss. `received` is one
+ * too, and declares that a waiter that has just asked can get its token with its wake-up.
  */
 export type Offer =
   | "inspect"
@@ -106,6 +107,7 @@ export type Offer =
   | "takeOver"
   | "tryAfter"
   | "waitTurn"
+  | "received"
   | "missingAtRelease";
 
 /** Describes the speed of the backend. All values are in milliseconds. */

@@ -34,6 +34,7 @@ import { stripedLocks } from "../suites/recipes/striped.js";
 import { tickets } from "../suites/recipes/tickets.js";
 import { wanted } from "../suites/recipes/wanted.js";
 import { deadlocks } from "../suites/waiting/deadlocks.js";
+import { receivedTokens } from "../suites/waiting/received-tokens.js";
 import { chains } from "../suites/waiting/chains.js";
 import { manyKeys } from "../suites/waiting/many-keys.js";
 import { order } from "../suites/waiting/order.js";
@@ -59,6 +60,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...order,
   ...takeOvers,
   ...chains,
+  ...receivedTokens,
   ...sharedClaims,
   ...sharedLocks,
   ...sharedLeases,

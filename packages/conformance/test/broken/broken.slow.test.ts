@@ -22,6 +22,7 @@ import { sessionDefects } from "./sessions/session-defects.js";
 import { findUnexpectedResults } from "./unexpected-results.js";
 import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
 import { deadlockDefects } from "./waiting/deadlock-defects.js";
+import { receivedDefects } from "./waiting/received-defects.js";
 import { waitDefects } from "./waiting/wait-defects.js";
 
 const defects = Object.entries({
@@ -42,6 +43,7 @@ const defects = Object.entries({
   ...takeOverDefects,
   ...deadlockDefects,
   ...chainDefects,
+  ...receivedDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

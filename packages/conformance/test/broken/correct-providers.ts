@@ -2,6 +2,7 @@ import type { Harness } from "@dlock/conformance";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { aliased, refused, wholeAndInParts } from "../model/aliases.js";
 import { withTryAfter } from "../model/chains.js";
+import { withReceivedTokens } from "../model/received-tokens.js";
 import { modelHarness, orderedForShortWaits, type Client } from "../model/model-harness.js";
 import { family } from "../model/model-provider.js";
 import { behindNat } from "../model/nat.js";
@@ -29,6 +30,7 @@ export const correctProviders: Readonly<Record<string, () => Harness>> = {
     }),
   "lets a claim take over a hold": () => withTakeOver(),
   "chains the attempts of a set": () => withTryAfter(),
+  "sends a waiter its token": () => withReceivedTokens(),
   "orders only short waits": orderedForShortWaits,
   "has an alias for the same locks": () => {
     const harness = modelHarness();

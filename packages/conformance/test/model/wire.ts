@@ -133,6 +133,9 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
     get revoked() {
       return claim.revoked;
     },
+    get received() {
+      return claim.received && { ...claim.received, claim: outer };
+    },
     get missingAtRelease() {
       // The claim on a restarted server does not know of earlier releases.
       return releaseCount === 1 ? claim.missingAtRelease : undefined;

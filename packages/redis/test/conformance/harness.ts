@@ -25,6 +25,7 @@ export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
     "transfer",
     "takeOver",
     "tryAfter",
+    "received",
     "missingAtRelease",
   ],
   timing: { ttl: 500, slack: 500, deadWaiter: 1_600, idle: 0 },

@@ -26,7 +26,7 @@ export const guarantees: readonly ConformanceTest[] = [
         waitTurn: claim.waitTurn !== undefined && offers(context.harness, "waitTurn"),
         downgrade: claim.downgrade !== undefined && offers(context.harness, "downgrade"),
         raise: claim.raise !== undefined,
-      } satisfies Record<Exclude<Offer, "missingAtRelease">, boolean>;
+      } satisfies Record<Exclude<Offer, "missingAtRelease" | "received">, boolean>;
       for (const [offer, present] of Object.entries(offered)) {
         assert.equal(
           present,

@@ -27,8 +27,9 @@ export class Pauses {
       this.#current = undefined;
       controller.recycle();
       if (monotonicNow() - since >= 1) this.#polls = 0;
-      // One immediate return is just a lost race. Several in a row need a delay, or they would block the event loop.
-      if (this.#polls <= 1) return;
+      // Two immediate returns are ordinary on a fast key: the claim becomes first, and then the lock is released. More in
+      // a row need a delay, or they would block the event loop.
+      if (this.#polls <= 2) return;
     }
     await this.sleep(pollDelay(backoff(this.#polls, maxPollDelayMs)));
   }
