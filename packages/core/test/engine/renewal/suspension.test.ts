@@ -139,7 +139,8 @@ describe.each(["the uptime", "the wall clock alone"])("with %s", (source) => {
       stalls = Array.from({ length: 16 }, (_, bit) => ((pattern >> bit) & 1) * 5_000);
       const instant = new Instant();
       elapsedMs += 1;
-      if (instant.suspendedSince || instant.suspendedSince) expect.fail(`stalls ${pattern.toString(2)}`);
+      // The second reading comes after the stalls.
+      if ([1, 2].some(() => instant.suspendedSince)) expect.fail(`stalls ${pattern.toString(2)}`);
     }
   });
 

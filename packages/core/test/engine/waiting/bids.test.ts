@@ -76,7 +76,7 @@ test("the calls of a long queue are served without a search among the others", (
   const sole = { mode: "exclusive", limit: 1, internal: {} };
   for (let order = 0; order < 1_000; order++) lineup.add({ order, request: sole } as never);
   const spies = (["indexOf", "includes"] as const).map((name) => {
-    const search = Array.prototype[name];
+    const search: (item: unknown) => unknown = Array.prototype[name];
     return vi.spyOn(Array.prototype, name).mockImplementation(function (this: unknown[], item) {
       if (this.length > 100 && Object.hasOwn(Object(this[0]), "order")) reads += this.length;
       return search.call(this, item) as never;
