@@ -1,13 +1,11 @@
-import { aborted } from "node:util";
 import { createLocks, type LockEvents, type LockProvider, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { leader, type LeaderTask, type LockTerm, once, runNow } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
 import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
+import { untilStopped } from "./until-stopped.js";
 
 useVirtualTime();
-
-const untilStopped = (term: LockTerm): Promise<void> => aborted(term.signal as AbortSignal, term);
 
 /** By default the provider wraps the memory backend, so that `close` treats it like a server. */
 async function open(provider: LockProvider = faulty({})) {
@@ -80,14 +78,14 @@ test.each<[string, LeaderTask, RegExp]>([
   ["throws", () => Promise.reject(new Error("boom")), /its task failed: boom/],
   ["is aborted by another signal", async () => AbortSignal.abort().throwIfAborted(), /its task failed/],
   ["returns early", async () => {}, /its task returned/],
-])("a task that %s is reported each time, and runs again after retry", async (_, task, message) => {
+])("a task that %s is reported each time, and runs again after a pause", async (_, task, message) => {
   const { locks, rival, warnings } = await open();
   const terms: LockTerm[] = [];
   const run = leader(locks, "k", { retry: 1_000 }, (term) => {
     terms.push(term);
     return task(term);
   });
-  await sleep(2_500);
+  await sleep(3_500);
   expect((await rival.inspect("k")).holders).toEqual([]);
   expect(terms.map(({ signal }) => signal.aborted)).toEqual([true, true, true]);
   expect(warnings).toMatchObject(terms.map(() => ({ code: "STEPPED_DOWN", message: expect.stringMatching(message) })));
@@ -131,7 +129,7 @@ test("without a listener, the process is warned of every term", async () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const locks = await createLocks("memory:");
   const run = leader(locks, "k", async () => {});
-  await sleep(5_000);
+  await sleep(7_000);
   await Promise.all([locks.close(), run]);
   const count = emitWarning.mock.calls.length;
   emitWarning.mockRestore();

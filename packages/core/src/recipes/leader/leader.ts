@@ -1,19 +1,17 @@
 import { internalOptions } from "../../api/internal-options.js";
 import type { Lock } from "../../api/lock.js";
 import type { Locks } from "../../api/locks.js";
-import { scopeOf, scopes } from "../../locks/scope.js";
+import { holdersOf, scopeOf } from "../../locks/scope.js";
 import { parseSectionArguments, type SectionArguments } from "../../locks/section-arguments.js";
-import { checkSignal } from "../../contract/check.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import type { Signal } from "../../contract/signal.js";
-import { isLockError, isRetryable } from "../../errors/classify.js";
-import { LockClosedError, LockReentryError } from "../../errors/errors.js";
-import { isInBlock } from "../../engine/holds/blocks.js";
-import { isInAnySection } from "../../engine/waiting/reentry/section.js";
+import { isRetryable } from "../../errors/classify.js";
+import { LockReentryError } from "../../errors/errors.js";
 import { delay } from "../../time/delay.js";
-import { onAbort } from "../../time/on-abort.js";
+import { Backoff } from "./backoff.js";
 import { checkLeader, type LeaderOptions, type LeaderTaskOptions, type Settings } from "./leader-options.js";
+import { runUntilStopped } from "./run-until-stopped.js";
 import { type LeaderTask, LeaderTerm, type LockTerm } from "./term.js";
 
 /** One process's handle on a leader election. */
@@ -41,7 +39,7 @@ export interface Election {
  * rejects only if it cannot campaign.
  *
  * If the task fails or returns before `term.signal` aborts, or the lock is lost, dlock warns with `STEPPED_DOWN`, and
- * campaigns again after `retry`.
+ * campaigns again after `retry`. While the task keeps failing or returning early, that pause doubles up to the `ttl`.
  *
  * @example
  * ```ts
@@ -65,7 +63,7 @@ export function leader(locks: Locks, name: string, ...rest: readonly unknown[]):
   // `lead` checks these arguments.
   if (rest.length > 1 || typeof rest[0] === "function") return lead(locks, name, rest as LeadArguments);
   const settings = checkLeader(locks, name, rest[0] as LeaderOptions | undefined);
-  const current = async () => (await (scopes.get(locks)?.inspectHolders(name) ?? locks.inspect(name))).holders[0];
+  const current = async () => (await holdersOf(locks, name))[0];
   return {
     terms: ({ signal } = {}) => campaign(locks, name, settings, signal),
     current,
@@ -78,33 +76,15 @@ type LeadArguments = SectionArguments<LeaderTaskOptions, LeaderTask>;
 async function lead(locks: Locks, name: string, rest: LeadArguments): Promise<void> {
   const { options, task } = parseSectionArguments("leader", name, rest);
   const settings = checkLeader(locks, name, options, "signal");
-  const releases = scopeOf(locks)?.coordinator.releases;
-  const signal = checkSignal(options?.signal);
-  const stop = new AbortController();
-  // Not at once, because a listener of the term could call `close` again before its first call has been recorded.
-  const onClose = (): void => {
-    void Promise.resolve().then(() => stop.abort(new LockClosedError()));
-  };
-  const subscriptions = [
-    signal && onAbort(signal, () => stop.abort(signal.reason)),
-    releases && onAbort(releases.closing, onClose),
-  ];
-  try {
-    for await (const term of campaign(locks, name, settings, stop.signal)) {
-      await LeaderTerm.run(term, task, stop.signal);
+  const backoff = new Backoff(settings);
+  await runUntilStopped(locks, options?.signal, async (stop) => {
+    for await (const term of campaign(locks, name, settings, stop)) {
+      const outcome = await LeaderTerm.run(term, task, stop);
       // Resign first, so that another process leads during the pause.
       await term.resign();
-      await delay(settings.retry, { background: false, signal: stop.signal });
+      await delay(backoff.pauseAfter(outcome), { background: false, signal: stop });
     }
-  } catch (error) {
-    if (!isLockError(error, "LOCK_CLOSED")) throw error;
-  } finally {
-    for (const unsubscribe of subscriptions) unsubscribe?.();
-  }
-  // The caller's next line may exit or close a pool, which other locked work still needs. But a caller that holds a
-  // lock itself must not wait for `close`, which waits for it.
-  if (!releases?.closing.aborted || isInAnySection() || isInBlock()) return;
-  await new Promise<void>((resolve) => onAbort(releases.drained, resolve));
+  });
 }
 
 async function* campaign(

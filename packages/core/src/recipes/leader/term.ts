@@ -14,6 +14,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { delay } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
+import type { TermOutcome } from "./backoff.js";
 import type { Settings } from "./leader-options.js";
 
 /** The work of a leader. It runs until `term.signal` aborts, and the term ends when its promise settles. */
@@ -45,6 +46,11 @@ export interface LockTerm extends Term {
   certainFor(): number;
 }
 
+/** After a pause of the process, a task can notice its loss before the signal has aborted, so this reads the clock. */
+export function isStillLeading(term: LockTerm): boolean {
+  return !term.signal.aborted && term.certainFor() > 0;
+}
+
 /** The implementation of `LockTerm`. It renews its lock, and ends when `renewDeadline` passes without a renewal. */
 export class LeaderTerm implements LockTerm {
   readonly #lock: Lock;
@@ -71,8 +77,10 @@ export class LeaderTerm implements LockTerm {
   #loss: unknown;
 
   /** Runs the task of a term, and warns of each end that the application has not asked for. Never rejects. */
-  static async run(term: LeaderTerm, task: LeaderTask, stop: Signal): Promise<void> {
+  static async run(term: LeaderTerm, task: LeaderTask, stop: Signal): Promise<TermOutcome> {
     const [lock, { signal }] = [term.#lock, term];
+    const startedAt = monotonicNow();
+    let endedAt: number | undefined;
     const warn = (why: string, error?: unknown): void => {
       const message = `The leader of "${lock.key}" stepped down, because ${why}`;
       const notice = { code: "STEPPED_DOWN", message, key: lock.key, error };
@@ -81,6 +89,7 @@ export class LeaderTerm implements LockTerm {
     };
     // Do not wait for the task, which may hang.
     onAbort(signal, () => {
+      endedAt = monotonicNow();
       if (signal.reason === term.#loss) warn(messageOf(term.#loss), term.#loss);
     });
     const unsubscribe = onAbort(stop, () => term.#stopWork.abort(stop.reason));
@@ -95,6 +104,7 @@ export class LeaderTerm implements LockTerm {
       if (!isOrderlyStop) warn(`its task failed: ${messageOf(error)}`, error);
     }
     unsubscribe();
+    return { hasFailed: isStillLeading(term), lastedMs: (endedAt ?? monotonicNow()) - startedAt };
   }
 
   constructor(lock: Lock, settings: Settings) {
