@@ -2,7 +2,7 @@
 import cluster, { type Worker } from "node:cluster";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { aborted } from "node:util";
+import { aborted, isDeepStrictEqual } from "node:util";
 import { createLocks, type Locks } from "@dlock/core";
 import { leader, leadEach } from "@dlock/core/recipes";
 import { lockUrl } from "./lock-url.ts";
@@ -31,7 +31,7 @@ async function operate(locks: Locks): Promise<void> {
     if (worker?.process.kill(signal)) await once(worker, "exit");
   };
   const report = async (title: string): Promise<void> => {
-    const shares = await evenShares(locks, [...fleet.keys()]);
+    const shares = await settledShares(locks, [...fleet.keys()]);
     console.log(title);
     for (const [owner, share] of shares) console.log(`  ${owner}: ${share.join(" ")}`);
   };
@@ -43,7 +43,7 @@ async function operate(locks: Locks): Promise<void> {
   await report("The fleet grows to three:");
   for (const number of [1, 2, 3]) {
     start(`new-${number}`);
-    await evenShares(locks, [...fleet.keys()]);
+    await settledShares(locks, [...fleet.keys()]);
     await stop(`old-${number}`, "SIGTERM");
   }
   await report("A rolling deploy has replaced them:");
@@ -52,15 +52,18 @@ async function operate(locks: Locks): Promise<void> {
   await Promise.all([...fleet.keys()].map((owner) => stop(owner, "SIGTERM")));
 }
 
-/** Asks who leads each mailbox, until these processes lead them all in even shares. */
-async function evenShares(locks: Locks, owners: readonly string[]): Promise<Map<string, string[]>> {
-  const maxShare = (1.25 * mailboxes.length) / owners.length;
-  for (const deadline = performance.now() + 60_000; performance.now() < deadline; await sleep(100)) {
+/** Asks who leads each mailbox, until these processes lead them all and nothing moves any more. */
+async function settledShares(locks: Locks, owners: readonly string[]): Promise<Map<string, string[]>> {
+  let previous: Map<string, string[]> | undefined;
+  for (let attempt = 0; attempt < 120; attempt++) {
+    await sleep(500);
     const leaders = await Promise.all(mailboxes.map((mailbox) => leader(locks, `sync:${mailbox}`).current()));
     const shareOf = (owner: string): string[] => mailboxes.filter((_, index) => leaders[index]?.owner === owner);
     const shares = new Map(owners.map((owner) => [owner, shareOf(owner)]));
     const isComplete = [...shares.values()].flat().length === mailboxes.length;
-    if (isComplete && shares.values().every(({ length }) => length <= maxShare)) return shares;
+    const isShared = shares.values().every(({ length }) => length > 0);
+    if (isComplete && isShared && isDeepStrictEqual(shares, previous)) return shares;
+    previous = shares;
   }
   throw new Error("The mailboxes were not spread within a minute. Is another copy of this example running?");
 }

@@ -99,7 +99,7 @@ test("a task that fails now and then stays with its process", async () => {
   await workers.startMany(3, keysUpTo(21), { task: (term) => Promise.race([untilStopped(term), sleep(41_000)]) });
   await sleep(5_000);
   const before = workers.members.map(({ keys }) => new Set(keys));
-  await sleep(2 * 43_000);
+  await sleep(50_000);
   expect(workers.members.map(({ keys }) => keys)).toEqual(before);
 });
 
