@@ -1,6 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../families/contract/sql-executor.js";
 import { inTransactionFlag, mysqlTransactions } from "../families/mysql/transaction.js";
+import { endCheckout, transactionOn } from "./connection-transaction.js";
 import { executorConnections } from "./connections.js";
 
 /** The members of a `mysql2/promise` connection or pool that dlock uses. */
@@ -29,10 +30,7 @@ interface Mysql2Status {
   readonly serverStatus: number;
 }
 
-/**
- * Wraps a `mysql2/promise` connection or pool for `lockInTransaction` and the row helpers. For a connection, create a
- * new executor in each transaction, because mysql2 does not report when one transaction ends and the next begins.
- */
+/** Wraps a `mysql2/promise` connection or pool for `lockInTransaction` and the row helpers. */
 export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
   const accepted = "a connection or a pool of mysql2/promise. For the callback API, pass client.promise()";
   if (typeof client?.query !== "function" || "promise" in client) throw new LockConfigError("client", client, accepted);
@@ -45,9 +43,10 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
       "a connection that counts the rows an UPDATE matched, which is the default",
     );
   }
-  let transaction = connection && {};
+  let isOpen = connection !== undefined;
   const recordStatus = ({ serverStatus }: Mysql2Status) => {
-    transaction = (serverStatus & inTransactionFlag) === 0 ? undefined : (transaction ?? {});
+    isOpen = (serverStatus & inTransactionFlag) !== 0;
+    if (!isOpen && connection !== undefined) endCheckout(connection);
   };
   const checkTransaction = async () => {
     if (connection !== undefined) recordStatus((await client.query("DO 0"))[0] as Mysql2Status);
@@ -55,7 +54,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
   const executor: SqlExecutor = {
     dialect: "mysql",
     get transaction() {
-      return transaction;
+      return isOpen ? transactionOn(connection, "mysql") : undefined;
     },
     checkTransaction,
     async run(sql, values) {

@@ -10,8 +10,8 @@ export class PinnedClaims {
   /** Aborts, and is replaced, whenever a claim is added. */
   #added = new AbortController();
 
-  get isEmpty(): boolean {
-    return this.#byLease.size === 0;
+  get size(): number {
+    return this.#byLease.size;
   }
 
   get(leaseId: string): string | undefined {
@@ -27,6 +27,10 @@ export class PinnedClaims {
 
   delete(leaseId: string): void {
     this.#byLease.delete(leaseId);
+  }
+
+  clear(): void {
+    this.#byLease.clear();
   }
 
   /** Resolves when a claim is added, or when the signal aborts. */

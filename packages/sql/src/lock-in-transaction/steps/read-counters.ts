@@ -1,10 +1,12 @@
 // MySQL cannot be asked whether a transaction has a snapshot. The session's status counters, which need no privilege, can
-// prove that it has none: it had used no table at some point, and only dlock has sent a SELECT since.
+// prove that it has none: it had used no table at some point, and only dlock has sent a SELECT since. They also
+// show that a connection has gone on to another transaction.
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
 import { transactionState } from "./state.js";
 
 const readCounters = `SHOW SESSION STATUS WHERE Variable_name LIKE 'Com_show%'
-  OR Variable_name IN ('Handler_savepoint', 'Com_savepoint', 'Com_select', 'Com_begin', 'Com_ha_read', 'Com_checksum')`;
+  OR Variable_name IN ('Handler_savepoint', 'Com_savepoint', 'Com_select', 'Com_ha_read', 'Com_checksum',
+    'Com_begin', 'Com_commit', 'Com_rollback')`;
 /** The counters of statements that can create a snapshot. A write cannot, and a SELECT in its trigger is counted. */
 const mayRead = /^Com_(?!savepoint$|show_(?:status|variables|warnings)$)/;
 /** A concurrent call that keeps polling overlaps with every reading. */
@@ -18,6 +20,8 @@ interface Counters {
   /** Each SAVEPOINT adds the number of storage engines that its transaction has used. */
   readonly engines: number;
   readonly statusQueries: number;
+  /** The statements that begin or end a transaction. Savepoints have counters of their own. */
+  readonly boundaries: number;
 }
 
 /** It is `unobservable` if a proxy answers from another session, or if the library cannot send a SAVEPOINT. */
@@ -52,6 +56,20 @@ export function isStillWithoutSnapshot(trx: TransactionRunner, isStopped: () => 
   return inTurn(trx, check);
 }
 
+/** Forgets the keys of earlier calls if the session has begun or ended a transaction since the last reading. */
+export function forgetKeysIfEnded(trx: TransactionRunner, isStopped: () => boolean): Promise<void> {
+  const state = transactionState(trx);
+  const check = async (): Promise<void> => {
+    if (isStopped()) return;
+    const before = state.lastReading;
+    const after = await countersOf(trx);
+    // If a proxy answers from another session, the transaction must keep its keys, or it would wait for itself.
+    const isOwnSession = before !== undefined && after.statusQueries === before.statusQueries + 1;
+    if (isOwnSession && after.boundaries > before.boundaries) state.forgetKeys();
+  };
+  return inTurn(trx, check);
+}
+
 /** Concurrent calls take turns, or they would count each other's status queries. */
 function inTurn<Result>(trx: TransactionRunner, step: () => Promise<Result>): Promise<Result> {
   const state = transactionState(trx);
@@ -80,10 +98,14 @@ async function countersOf(trx: TransactionRunner): Promise<Counters> {
   const counters = new Map(rows.map(([name, value]) => [String(name), Number(String(value))]));
   let reads = counters.has("Com_select") ? -trx.ownSelects.done : Number.NaN;
   for (const [name, value] of counters) if (mayRead.test(name)) reads += value;
-  return {
+  const countOf = (name: string): number => Number(counters.get(name));
+  const reading = {
     reads,
-    savepoints: Number(counters.get("Com_savepoint")),
-    engines: Number(counters.get("Handler_savepoint")),
-    statusQueries: Number(counters.get("Com_show_status")),
+    savepoints: countOf("Com_savepoint"),
+    engines: countOf("Handler_savepoint"),
+    statusQueries: countOf("Com_show_status"),
+    boundaries: countOf("Com_begin") + countOf("Com_commit") + countOf("Com_rollback"),
   };
+  transactionState(trx).lastReading = reading;
+  return reading;
 }
