@@ -1,6 +1,6 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { acquireById, inspectById } from "@dlock/core/recipes";
-import { fencedUpdate, pgExecutor, StaleTokenError } from "@dlock/sql";
+import { fencedUpdate, StaleTokenError } from "@dlock/sql";
 import { isSelected, startPostgres, startRedis, startZooKeeper } from "@dlock/testbed";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -22,7 +22,7 @@ async function openShop() {
   const pool = new pg.Pool({ connectionString: postgres.url }).on("error", () => {});
   onTestFinished(() => pool.end());
   const write = (holder: { fencingToken: bigint }) =>
-    fencedUpdate(pgExecutor(pool), { table: "product", key: { id: 42 }, fence: "fence_token" }, holder, {});
+    fencedUpdate(pool, { table: "product", key: { id: 42 }, fence: "fence_token" }, holder, {});
 
   async function expectEveryHolderRefused(locks: Locks): Promise<void> {
     for (let count = 0; count < 3; count++) {

@@ -15,13 +15,7 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { Locks, Once, runNow as runMethodNow, WithLock } from "@dlock/nestjs";
-import {
-  allowNestedTransactions,
-  lockedTransaction,
-  lockInTransaction,
-  sqlProvider,
-  typeormExecutor,
-} from "@dlock/sql";
+import { allowNestedTransactions, lockedTransaction, lockInTransaction, sqlProvider } from "@dlock/sql";
 import { type Database, isSelected, openPostgres } from "@dlock/testbed";
 import * as cls from "@nestjs-cls/transactional";
 import { TransactionalAdapterTypeOrm } from "@nestjs-cls/transactional-adapter-typeorm";
@@ -266,7 +260,7 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       await provider.createSchema();
       await fiveTimes(() =>
         bank.transact(async () => {
-          await lockInTransaction(typeormExecutor(manager(), "postgres"), "account", { locks: provider });
+          await lockInTransaction(manager(), "account", { locks: provider });
           await withdraw();
         }),
       );

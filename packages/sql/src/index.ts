@@ -29,6 +29,7 @@ export { pgExecutor, type PgQueryable } from "./executors/pg.js";
 export { prismaExecutor, type PrismaLike } from "./executors/prisma.js";
 export type { Prisma8Like } from "./executors/prisma-8.js";
 export { typeormExecutor, type TypeormLike } from "./executors/typeorm.js";
+export type { LibraryDatabase, LibraryTransaction, Prisma8Object } from "./executors/library-objects.js";
 export { conditionalUpdate, type ConditionalRow } from "./row-updates/conditional-update.js";
 export { fencedUpdate, type FencedRow } from "./row-updates/fenced-update.js";
 export {
@@ -37,7 +38,7 @@ export {
   optimisticUpdate,
   type VersionedRow,
 } from "./row-updates/optimistic-update.js";
-export type { RowPlace } from "./row-updates/row.js";
+export type { RowDatabase, RowPlace } from "./row-updates/row.js";
 export { type SqlFragment, sqlFragment } from "./row-updates/sql-fragment.js";
 export { RowConflictError, type RowKey, RowMissingError, StaleTokenError } from "./row-updates/row-errors.js";
 

@@ -190,8 +190,8 @@ function refuseOtherLibrary(where: unknown): void {
   const library = identifyLibrary(where);
   if (library === undefined) return;
   const accepted = "{ url } with the URL of the same database, or a pool of pg or mysql2";
-  const message = `sqlProvider does not support ${library.name}. Pass ${accepted}.`;
-  throw new LockConfigError({ field: "where", value: library.name, accepted, message });
+  const message = `sqlProvider does not support ${library}. Pass ${accepted}.`;
+  throw new LockConfigError({ field: "where", value: library, accepted, message });
 }
 
 function isKnex(where: unknown): where is KnexLike {

@@ -35,6 +35,8 @@ export interface Library {
   readonly pool: SqlSource;
   /** Outside of transactions. */
   readonly db: SqlExecutor;
+  /** The library's own instance or pool. Sequelize has none that dlock accepts. */
+  readonly instance: object | undefined;
   /** The library, as `lockedTransaction` takes it. */
   readonly native: TransactionalDatabase<unknown>;
   readonly executorOf: (trx: unknown) => SqlExecutor;
@@ -53,7 +55,7 @@ export async function libraries(): Promise<readonly Library[]> {
 }
 
 function library<Transaction>(
-  parts: Pick<Library, "title" | "dialect" | "pool" | "db">,
+  parts: Pick<Library, "title" | "dialect" | "pool" | "db" | "instance">,
   native: TransactionalDatabase<Transaction>,
   executorOf: (trx: Transaction) => SqlExecutor,
 ): Library {
@@ -91,13 +93,21 @@ async function postgresLibraries(database: Database): Promise<readonly Library[]
     },
   };
   return [
-    library({ title: "pg", dialect, pool, db: pgExecutor(pool) }, client, pgExecutor),
+    library({ title: "pg", dialect, pool, instance: pool, db: pgExecutor(pool) }, client, pgExecutor),
     kyselyLibrary(new Kysely({ dialect: new PostgresDialect({ pool }) }), dialect, pool),
-    library({ title: "Drizzle on pg", dialect, pool, db: drizzleExecutor(drizzle, sql, dialect) }, drizzle, (tx) =>
-      drizzleExecutor(tx, sql, dialect),
+    library(
+      { title: "Drizzle on pg", dialect, pool, instance: drizzle, db: drizzleExecutor(drizzle, sql, dialect) },
+      drizzle,
+      (tx) => drizzleExecutor(tx, sql, dialect),
     ),
     library(
-      { title: "Drizzle on postgres.js", dialect, pool, db: drizzleExecutor(drizzleJs, sql, dialect) },
+      {
+        title: "Drizzle on postgres.js",
+        dialect,
+        pool,
+        instance: drizzleJs,
+        db: drizzleExecutor(drizzleJs, sql, dialect),
+      },
       drizzleJs,
       (tx) => drizzleExecutor(tx, sql, dialect),
     ),
@@ -130,10 +140,16 @@ async function mysqlLibraries(database: Database, type: "mariadb" | "mysql"): Pr
     },
   };
   return [
-    library({ title: "mysql2", dialect, pool, db: mysql2Executor(pool) }, client, mysql2Executor),
+    library({ title: "mysql2", dialect, pool, instance: pool, db: mysql2Executor(pool) }, client, mysql2Executor),
     kyselyLibrary(new Kysely({ dialect: new MysqlDialect({ pool: core }) }), dialect, core),
     library(
-      { title: "Drizzle on mysql2", dialect, pool: core, db: drizzleExecutor(drizzle, sql, dialect) },
+      {
+        title: "Drizzle on mysql2",
+        dialect,
+        pool: core,
+        instance: drizzle,
+        db: drizzleExecutor(drizzle, sql, dialect),
+      },
       drizzle,
       (tx) => drizzleExecutor(tx, sql, dialect),
     ),
@@ -146,7 +162,7 @@ function kyselyLibrary(kysely: Kysely<unknown>, dialect: Library["dialect"], poo
   const scoped = {
     transaction: <Result>(work: (trx: Transaction<unknown>) => Promise<Result>) => kysely.transaction().execute(work),
   };
-  const parts = { title: `Kysely on ${dialect}`, dialect, pool, db: kyselyExecutor(kysely, dialect) };
+  const parts = { title: `Kysely on ${dialect}`, dialect, pool, instance: kysely, db: kyselyExecutor(kysely, dialect) };
   return library(parts, scoped, (trx) => kyselyExecutor(trx, dialect));
 }
 
@@ -157,14 +173,20 @@ function prismaLibrary({ url }: Database, dialect: Library["dialect"], pool: Sql
     transaction: <Result>(work: (tx: PrismaLike) => Promise<Result>, config = {}) =>
       prisma.$transaction(work, { timeout: 60_000, ...config }),
   };
-  const parts = { title: `Prisma on ${dialect}`, dialect, pool, db: prismaExecutor(prisma, dialect) };
+  const parts = { title: `Prisma on ${dialect}`, dialect, pool, instance: prisma, db: prismaExecutor(prisma, dialect) };
   return library(parts, scoped, (tx) => prismaExecutor(tx, dialect));
 }
 
 function prisma8Library({ url }: Database, pool: SqlSource): Library {
   const db = prisma8Client(url);
   afterAll(() => db.close());
-  const parts = { title: "Prisma 8", dialect: "postgres", pool, db: prismaExecutor(db, "postgres") } as const;
+  const parts = {
+    title: "Prisma 8",
+    dialect: "postgres",
+    pool,
+    instance: db,
+    db: prismaExecutor(db, "postgres"),
+  } as const;
   return library(parts, db, (tx) => prismaExecutor(tx, "postgres"));
 }
 
@@ -175,14 +197,20 @@ async function typeormLibrary(
 ): Promise<Library> {
   const source = await new DataSource(options).initialize();
   afterAll(() => source.destroy());
-  const parts = { title: `TypeORM on ${dialect}`, dialect, pool, db: typeormExecutor(source.manager, dialect) };
+  const parts = {
+    title: `TypeORM on ${dialect}`,
+    dialect,
+    pool,
+    instance: source,
+    db: typeormExecutor(source.manager, dialect),
+  };
   const scoped = {
     transaction: <Result>(work: (manager: EntityManager) => Promise<Result>) => source.transaction(work),
   };
   return library(parts, scoped, (manager) => typeormExecutor(manager, dialect));
 }
 
-/** Uses the executor that docs/transactions-in-detail.md shows for this library. */
+/** Uses the executor that docs/sql-executors.md shows for this library. */
 function sequelizeLibrary({ url }: Database, pool: SqlSource): Library {
   const sequelize = new Sequelize(url, { logging: false });
   afterAll(() => sequelize.close());
@@ -203,7 +231,13 @@ function sequelizeLibrary({ url }: Database, pool: SqlSource): Library {
   const scoped = {
     transaction: <Result>(work: (transaction: SequelizeTransaction) => Promise<Result>) => sequelize.transaction(work),
   };
-  const parts = { title: "Sequelize on postgres", dialect: "postgres", pool, db: executorOf(undefined) } as const;
+  const parts = {
+    title: "Sequelize on postgres",
+    dialect: "postgres",
+    pool,
+    instance: undefined,
+    db: executorOf(undefined),
+  } as const;
   return library(parts, scoped, executorOf);
 }
 

@@ -13,3 +13,8 @@ test.each(["postgres", "mysql"] as const)("a deep mock of Prisma 7 gets its stat
   await conditionalUpdate(executor, { table: "stock", key: { id: 1 }, when: { units: 2 } }, { units: 1 });
   expect($executeRawUnsafe.mock.calls.map(([sql]) => sql)).toEqual([expect.stringMatching(/^UPDATE .stock./)]);
 });
+
+test("a deep mock itself is refused, because it has no dialect, and the error names the executor", async () => {
+  const update = conditionalUpdate(deepMock(), { table: "stock", key: { id: 1 }, when: { units: 2 } }, { units: 1 });
+  await expect(update).rejects.toThrow("pass prismaExecutor(client, dialect)");
+});

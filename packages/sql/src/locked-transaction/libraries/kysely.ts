@@ -1,6 +1,6 @@
 import { checkFields } from "@dlock/core/adapter";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
-import { type KyselyLike, kyselyExecutor } from "../../executors/kysely.js";
+import { kyselyDialectOf, kyselyExecutor, type KyselyLike } from "../../executors/kysely.js";
 import { hasMethods, type Library, type Scope } from "./library.js";
 import { beginSavepoint, nestedDatabase } from "./savepoint.js";
 
@@ -12,8 +12,6 @@ interface Builder {
 
 interface Kysely extends KyselyLike {
   transaction(): Builder;
-  withoutPlugins(): Kysely;
-  selectFrom(table: string): { limit(rows: number): { compile(): { readonly sql: string } } };
   /** Only a transaction from `startTransaction` has these two. */
   readonly isCommitted?: boolean;
   readonly isRolledBack?: boolean;
@@ -33,8 +31,7 @@ export const kysely: Library = {
   asTransaction(trx) {
     if (!hasMethods<Kysely>(trx, "executeQuery", "withoutPlugins")) return undefined;
     const isOpen = (): boolean => !trx.isCommitted && !trx.isRolledBack;
-    // A minifier renames the classes of the dialect, but only PostgreSQL has placeholders like this one.
-    const isPostgres = trx.isTransaction && trx.withoutPlugins().selectFrom("t").limit(1).compile().sql.endsWith("$1");
+    const isPostgres = trx.isTransaction && kyselyDialectOf(trx) === "postgres";
     return { statements: statementsIn(trx), isPostgres, isOpen: trx.isCommitted === undefined ? undefined : isOpen };
   },
 };
