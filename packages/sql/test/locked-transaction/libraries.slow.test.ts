@@ -49,16 +49,13 @@ describe.each(servers)("on $name", (server) => {
       expect(await balance()).toBe(80);
     });
 
-    test.runIf(server.postgres && !/knex|Lucid|Prisma|MikroORM$/.test(library.title)).each(["COMMIT", "ROLLBACK"])(
-      "rejects if the task has sent a %s",
-      async (end) => {
-        const [locks, { withdraw }] = [await memory(), await account(server)];
-        const call = library.locked(locks, {}, async (run) => {
-          for (const sql of [withdraw, end, withdraw]) await run(sql);
-        });
-        await expect(call).rejects.toMatchObject({ value: "ended by the task", transactionOutcome: "unknown" });
-      },
-    );
+    test.runIf(server.postgres).each(["COMMIT", "ROLLBACK"])("rejects if the task has sent a %s", async (end) => {
+      const [locks, { withdraw }] = [await memory(), await account(server)];
+      const call = library.locked(locks, {}, async (run) => {
+        for (const sql of [withdraw, end, withdraw]) await run(sql);
+      });
+      await expect(call).rejects.toMatchObject({ value: "ended by the task", transactionOutcome: "unknown" });
+    });
 
     test.runIf(library.title === "pg")("rejects if the task has begun another transaction, which fails", async () => {
       const call = library.locked(await memory(), {}, async (run) => {
