@@ -68,6 +68,7 @@ async function sent(work: () => Promise<unknown>): Promise<Record<string, number
     "zscore",
     "zrank",
     "zremrangebyrank",
+    "hget",
     "pexpire",
     "pttl",
     "time",
