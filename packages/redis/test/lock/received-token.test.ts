@@ -79,6 +79,34 @@ test("a waiter whose connections have closed gets only a short grant", async () 
   expect(await redis.client.pttl(`dlock:${key}`)).toBeLessThanOrEqual(500);
 });
 
+test("no token is published for a waiter that has no subscription, although another client would receive it", async () => {
+  const { key, holder, waiter, ours } = await contend();
+  const { claimName, secret } = await makeReady(waiter, key);
+  await ours.provider.close();
+  await until(async () => (await redis.client.publish(claimName.split(":")[0]!, "")) === 0);
+  // In a cluster, the waiter itself could still receive the message through another node.
+  const monitor = redis.client.duplicate();
+  onTestFinished(() => monitor.disconnect());
+  const message = new Promise((resolve) => monitor.once("pmessage", (_pattern, _channel, text) => resolve(text)));
+  await monitor.psubscribe("*");
+  await holder.release();
+  expect(await message).not.toContain(secret);
+  expect(await redis.client.pttl(`dlock:${key}`)).toBeLessThanOrEqual(1_500);
+});
+
+test("a claim whose tryAcquire a wrapper has replaced in place reports no token", async () => {
+  const { key, holder, waiter } = await contend();
+  await until(async () => {
+    const { claimName, secret } = await makeReady(waiter, key);
+    await publish(claimName, `${secret} 1`);
+    await turnOf(waiter);
+    return waiter.received !== undefined;
+  });
+  waiter.tryAcquire = waiter.tryAcquire.bind(waiter);
+  expect(waiter.received).toBeUndefined();
+  await holder.release();
+});
+
 test("the next waiter asks again as soon as it has become first", async () => {
   const { key, holder, waiter, theirs } = await contend();
   await waiter.tryAcquire(deadlineIn());

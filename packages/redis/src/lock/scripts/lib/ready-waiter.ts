@@ -31,9 +31,13 @@ local function giveToReady(lock, now)
   local waiter, ttl, secret = string.match(ready, '^(%S+) (%d+) (%w+)$')
   if not waiter or waiter ~= waiterAt(lock, 0) then return false end
   redis.call('DEL', lock.tokensKey)
-  -- The hold must exist before the message says so.
+  -- The reply of PUBLISH would come too late, and it counts pattern subscribers. A user who may not ask gets no count.
+  local subscribers = redis.pcall('PUBSUB', 'NUMSUB', string.match(waiter, '^[^:]+'))[2] or 0
+  if subscribers == 0 then return false end
+  -- The hold must exist before the message says so, and must stay once the message is out: a cluster delivers it on
+  -- every node, but counts only the receivers on this one.
   local token = writeHold(lock, waiter, ttl, now)
-  if not token or notify(lock, waiter, 0, secret .. ' ' .. token) ~= 'reached' then return false end
+  if not token or notify(lock, waiter, 0, secret .. ' ' .. token) == 'forbidden' then return false end
   redis.call('ZREM', lock.queueKey, waiter)
   notifyFirstWaiter(lock, math.min(tonumber(ttl), ${confirmWithinMs.notified}))
   return true
