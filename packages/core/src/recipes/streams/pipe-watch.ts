@@ -6,6 +6,7 @@ import type { Readable, Writable } from "node:stream";
  */
 export class PipeWatch {
   readonly #stream: Readable;
+  /** The state of the buffers at the last call, if nothing consumed them then. */
   #lastBuffered: string | undefined;
 
   constructor(stream: Readable) {
@@ -13,15 +14,16 @@ export class PipeWatch {
   }
 
   /**
-   * True if the stream is piped, nothing consumes what its pipes deliver, and no data has moved since the last call. A
+   * True if, at this call and at the last, nothing consumes what the stream's pipes deliver, and no data has moved. A
    * reader that polls with `read()` has no listener, so only the buffers show that it is still there.
    */
   isStuck(): boolean {
     const chain = chainOf(this.#stream);
     const buffered = chain.map((stream) => `${stream.readableLength} ${stream.writableLength}`).join();
-    const hasMoved = buffered !== this.#lastBuffered;
-    this.#lastBuffered = buffered;
-    return !hasMoved && pipesOf(this.#stream).length > 0 && chain.every(hasNoConsumer);
+    const leadsNowhere = pipesOf(this.#stream).length > 0 && chain.every(hasNoConsumer);
+    const isUnchanged = buffered === this.#lastBuffered;
+    this.#lastBuffered = leadsNowhere ? buffered : undefined;
+    return leadsNowhere && isUnchanged;
   }
 }
 
