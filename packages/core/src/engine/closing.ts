@@ -107,10 +107,15 @@ export class Closing {
     const inBlocks = holdsInBlocks().filter(({ context }) => context === this.#holds);
     const callersHolds = new Set([...enclosingHolds(this.#holds, true), ...inBlocks]);
     if (callersHolds.size === 0) return false;
-    for (const hold of callersHolds) hold.closeFromInside();
-    await this.#closer.waitForStop(signal, callersHolds);
+    await this.#closer.waitForOthers(signal, callersHolds);
     await this.#holds.releases.settle(timeoutMs, signal);
     return callersHolds.values().some((hold) => hold.hasTimeToStop);
+  }
+
+  /** Reports the failure of a shutdown whose caller has gone on. */
+  warnOfFailure(error: unknown): void {
+    const message = "The provider failed to close, after close() had resolved inside a task or a block.";
+    this.#holds.emitter.warn({ code: "FAILED_IN_SHUTDOWN", message, error });
   }
 
   #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
