@@ -131,3 +131,26 @@ test("a slot that arrives for a call that has just given up is freed", async () 
   expect(await locks.withLock("next", { waitTimeout: 200 }, () => "ran")).toBe("ran");
   expect(server.attempts).toEqual(["first", "next"]);
 });
+
+test("thousands of calls of alternating kinds all fail if no claim can be created, and the key recovers", async () => {
+  let isBroken = false;
+  const provider = faulty({
+    claim(_, make) {
+      if (isBroken) throw new LockBackendError("closed", { retryable: false });
+      return make();
+    },
+  });
+  const locks = await createLocks(provider, quiet);
+  const holder = await locks.acquire("k");
+  let settled = 0;
+  for (let index = 0; index < 3_000; index++) {
+    const call = locks.withLock("k", { mode: index % 2 === 0 ? "exclusive" : "shared" }, () => {});
+    void Promise.allSettled([call]).then(() => (settled += 1));
+  }
+  isBroken = true;
+  await holder.release();
+  await sleep(1_000);
+  isBroken = false;
+  expect(settled).toBe(3_000);
+  expect(await locks.withLock("k", { waitTimeout: 1_000 }, () => "served")).toBe("served");
+});

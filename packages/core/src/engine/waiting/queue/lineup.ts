@@ -14,10 +14,11 @@ const maxMixedBids = 100;
  * The order of the calls that wait for one key, and of their bids. It sends nothing and settles no call.
  *
  * The calls at the front have bids, and those at the back have none. Only the first call of the back can move to the
- * front, so a reader never overtakes a writer. Two rules always hold:
+ * front, so the bids reach the backend in the order of their calls. Two rules always hold:
  *
  * - The front has as many bids as calls, kind by kind.
- * - A bid belongs to no particular call. Its grant goes to the first call of its kind.
+ * - A bid belongs to no particular call. Its grant goes to the first call of its kind. So if a reader gives up, a later
+ *   reader at the front gets its place, even ahead of a writer.
  */
 export class Lineup {
   #front: Waiter[] = [];
@@ -76,7 +77,7 @@ export class Lineup {
   }
 
   /**
-   * Removes a call that has used no bid. The next call inherits its place at the backend, even with an attempt in
+   * Removes a call that has used no bid. The first call of the back inherits its bid, even with an attempt in
    * flight, unless it is of another kind or would overtake one. Otherwise this returns the bid that is left over.
    */
   remove(waiter: Waiter): Bid | undefined {
