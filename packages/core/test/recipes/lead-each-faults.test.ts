@@ -1,7 +1,7 @@
 import { LockBackendError } from "@dlock/core";
 import type { LeadEachOptions, LeadEachTask } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { faulty, never, sleep, useVirtualTime } from "../support.js";
+import { faulty, never, request, sleep, useVirtualTime } from "../support.js";
 import { untilStopped } from "./until-stopped.js";
 import { keysUpTo, Workers } from "./workers.js";
 
@@ -41,6 +41,46 @@ test("keys that only one process lists get workers, although other processes kee
     await sleep(4_000);
   }
   expect(workers.shares).toEqual([0, 0, 9]);
+});
+
+/** Leaves what a process leaves that crashes before it has led anything: a read lock that nobody renews. */
+async function joinAndCrash({ backend }: Workers, id: string): Promise<void> {
+  await backend.claim({ ...request, key: "sync:", id, owner: id, mode: "shared", ttl: 15_000 }).tryAcquire(Infinity);
+}
+
+test("a process that keeps crashing soon after its start costs the keys no more than its first crashes", async () => {
+  await using workers = new Workers();
+  await workers.startMany(2, keys);
+  const crashEveryFiveSeconds = async (ids: string[]): Promise<void> => {
+    for (const id of ids) await sleep(5_000).then(() => joinAndCrash(workers, id));
+  };
+  await crashEveryFiveSeconds(keysUpTo(10, "early"));
+  const { startCount } = workers;
+  await crashEveryFiveSeconds(keysUpTo(20, "late"));
+  expect(workers).toMatchObject({ ledKeys: new Set(keys), startCount });
+  await Promise.all([workers.start(keys), crashEveryFiveSeconds(keysUpTo(14, "last"))]);
+  expect(workers.shares).toEqual([3, 3, 3]);
+});
+
+test.each<[string, (workers: Workers) => Promise<unknown>]>([
+  [
+    "a newcomer has shut down",
+    async (workers) => {
+      const visitor = await workers.start(keysUpTo(6));
+      await sleep(20_000);
+      await visitor.stop();
+    },
+  ],
+  ["the crashes have ended", (workers) => joinAndCrash(workers, "crashed").then(() => sleep(80_000))],
+])("after %s, the next newcomer gets its keys without delay", async (_, disturb) => {
+  await using workers = new Workers();
+  await workers.start(keysUpTo(6));
+  await sleep(5_000);
+  await disturb(workers);
+  await sleep(5_000);
+  await workers.start(keysUpTo(6));
+  await sleep(5_000);
+  expect(workers.shares).toEqual([3, 3]);
 });
 
 test("a stand-in that becomes the home keeps its task, and gives it up to a later home", async () => {

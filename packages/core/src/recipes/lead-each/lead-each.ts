@@ -1,7 +1,8 @@
 // One `leader` for each key, spread over a fleet of processes.
 //
 // 1. A process reads its keys again and again (key-list.ts).
-// 2. Once it has a list, it holds a read lock on `NAME:`. The holders of that lock are the fleet (membership.ts).
+// 2. Once it has a list, it holds a read lock on `NAME:`. The holders of that lock are the fleet (membership.ts),
+//    apart from newcomers that do not count yet (roster.ts).
 // 3. From the keys and the fleet, every process computes the same home for each key (assignment.ts).
 // 4. A process campaigns for the keys whose home it is, and stops when the home changes (campaigns.ts).
 // 5. A home may be unable to lead a key, so the other processes take turns to check that it has a leader (turns.ts).

@@ -1,10 +1,12 @@
 import { internalOptions } from "../../api/internal-options.js";
 import type { Lock } from "../../api/lock.js";
+import type { HolderStatus } from "../../contract/lock-status.js";
 import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { isRetryable } from "../../errors/classify.js";
 import { holdersOf, scopeOf } from "../../locks/scope.js";
 import { delay, settledWithin } from "../../time/delay.js";
 import { type Context, fleetKeyOf } from "./context.js";
+import { Roster } from "./roster.js";
 
 /** Leaves room for the id in a label of 1,024 bytes, even if each code unit takes three. */
 const maxOwnerLength = 300;
@@ -66,28 +68,25 @@ export class Membership {
   }
 
   async #pollWhileMember(lock: Lock, onPoll: (fleet: ReadonlySet<string>) => void): Promise<void> {
-    const { stop } = this.#context;
-    let previous: ReadonlySet<string> | undefined;
+    const { settings, stop } = this.#context;
+    const roster = new Roster(settings);
     for (;;) {
       // The pause comes first, so that processes that start together see each other before they divide the keys.
       await this.#pause();
       if (stop.aborted || lock.signal.aborted) return;
-      const members = await this.#readMembers();
-      if (members === undefined) continue;
-      if (!members.has(this.self)) return;
-      // A newcomer counts from the second poll that shows it. By then it waits for its keys, so they move without a gap.
-      onPoll(previous?.intersection(members) ?? members);
-      previous = members;
+      const holders = await this.#readHolders();
+      if (holders === undefined) continue;
+      if (!holders.some(({ owner }) => owner === this.self)) return;
+      onPoll(roster.update(holders));
     }
   }
 
   /** Resolves with `undefined` if the backend fails, and as soon as the call stops. */
-  async #readMembers(): Promise<ReadonlySet<string> | undefined> {
+  async #readHolders(): Promise<readonly HolderStatus[] | undefined> {
     const { locks, name, stop } = this.#context;
     const reply = this.#attempt(holdersOf(locks, fleetKeyOf(name)));
     await settledWithin(Number.POSITIVE_INFINITY, [reply], { signal: stop });
-    const holders = stop.aborted ? undefined : await reply;
-    return holders && new Set(holders.map(({ owner }) => owner));
+    return stop.aborted ? undefined : reply;
   }
 
   /** Resolves with `undefined` in place of an error that a later attempt may not get, or that the stop has caused. */
