@@ -1,0 +1,3 @@
+import { standaloneConformance } from "./standalone-conformance.js";
+
+await standaloneConformance((id) => id === "renewal/late-answer");
