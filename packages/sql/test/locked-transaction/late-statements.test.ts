@@ -15,7 +15,7 @@ import pg from "pg";
 import { from as copyFrom, to as copyTo } from "pg-copy-streams";
 import Cursor from "pg-cursor";
 import QueryStream from "pg-query-stream";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { newTable, openServers, type Server } from "../helpers/server.js";
 
 interface Connection {
@@ -31,6 +31,21 @@ interface Pool {
 const require = createRequire(import.meta.url);
 const soldOut = new Error("sold out");
 const closed = /closed/;
+
+// These tasks overlap their statements on purpose, which pg deprecates. It warns only once in a process, so each test
+// may get that warning, but no other deprecation.
+beforeEach(() => {
+  const emitWarning = process.emitWarning.bind(process) as (...args: unknown[]) => void;
+  const deprecations: unknown[] = [];
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation((...args: unknown[]) => {
+    if (args[1] === "DeprecationWarning") deprecations.push(args[0]);
+    else emitWarning(...args);
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+    for (const message of deprecations) expect(message).toMatch(/^Calling client.query\(\) when the client is already/);
+  });
+});
 
 /** Each pool has one connection, so that a second session shows that the first was closed. */
 const openPool = {
