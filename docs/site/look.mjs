@@ -1,10 +1,13 @@
 // Opens the built site in Chromium, at two widths and in both colour schemes, and types into its search what people look for.
 // Arguments choose pages, such as `/docs/errors`. `--shots FOLDER` keeps a picture of each of them for people to look at.
+// `CHROMIUM` names the browser's program, if it is not on the PATH under a usual name.
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { chromium } from "playwright-core";
+import { ensureInstalled, findCommand } from "@dlock/testbed";
+import { chromium, errors } from "playwright-core";
+import { skippedStatus } from "../../tools/scripts/run.mjs";
 import { builtPages, dist } from "./pages.mjs";
 
 const widths = [390, 1280];
@@ -21,7 +24,7 @@ const searches = {
   debounce: /^\/docs\/recipes\/run-again/,
   lambda: /^\/docs\/bundlers#serverless/,
   serverless: /^\/docs\/bundlers#serverless/,
-  pm2: /^\/docs\/production#/,
+  pm2: /^\/docs\/shutdown#choosing-the-grace/,
   cron: /^\/docs\/jobs/,
   "redis failover": /^\/docs\/redis#failover/,
   LOCK_LOST: /^\/docs\/errors#lock_lost/,
@@ -39,12 +42,20 @@ const searches = {
   checklist: /^\/docs\/production/,
   "race condition": /^\/docs\/locks/,
   instances: /^\/docs\/jobs/,
-  deadlock: /^\/docs\/(?:errors#self_deadlock|locks#several-keys)/,
+  deadlock: /^\/docs\/(?:errors#(?:lock|self)_deadlock|locks#several-keys)/,
 };
+const browserCommands = ["chromium", "chromium-browser", "google-chrome"];
+const debianChromium = "/usr/bin/chromium";
 const types = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { shots: { type: "string" } } });
-const problems = [];
+let problemCount = 0;
+
+/** Prints the problem at once, so that a later error does not hide it. */
+function report(problem) {
+  problemCount += 1;
+  console.error(problem);
+}
 
 /** Serves the files of the site. */
 async function serveSite(pages) {
@@ -71,8 +82,8 @@ async function look(tab, address) {
     for (const colorScheme of schemes) {
       await tab.emulateMedia({ colorScheme });
       const excess = await tab.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      if (excess > 0) problems.push(`${address} is ${excess} px wider than a window of ${width} px (${colorScheme})`);
-      for (const text of await tab.evaluate(cutText)) problems.push(`${address} cuts off at ${width} px: ${text}`);
+      if (excess > 0) report(`${address} is ${excess} px wider than a window of ${width} px (${colorScheme})`);
+      for (const text of await tab.evaluate(cutText)) report(`${address} cuts off at ${width} px: ${text}`);
       const name = `${address.slice(1).replaceAll("/", "-") || "index"}-${width}-${colorScheme}.png`;
       if (values.shots !== undefined) await tab.screenshot({ path: join(values.shots, name), fullPage: true });
     }
@@ -85,14 +96,31 @@ async function search(tab, [words, expected]) {
   await tab.locator("#localsearch-input").fill("");
   await results.first().waitFor({ state: "detached" });
   await tab.locator("#localsearch-input").fill(words);
-  await results.first().waitFor();
+  try {
+    await results.first().waitFor();
+  } catch (error) {
+    if (!(error instanceof errors.TimeoutError)) throw error;
+    report(`search for ${words}: nothing is found`);
+    return;
+  }
   const [first] = await results.evaluateAll((links) => links.map((link) => link.getAttribute("href")));
-  if (!expected.test(first)) problems.push(`search for ${words}: ${first} comes first, not ${expected}`);
+  if (!expected.test(first)) report(`search for ${words}: ${first} comes first, not ${expected}`);
 }
 
-async function main(executablePath) {
-  if (!existsSync(executablePath)) {
-    console.log(`skipped: there is no ${executablePath} (apt-get install chromium)`);
+/** Returns the path of the browser, or `undefined`. In CI the check must run, so it installs the browser or throws. */
+async function findBrowser() {
+  if (process.env.CHROMIUM) return findCommand(process.env.CHROMIUM) ?? process.env.CHROMIUM;
+  const installed = browserCommands.map((command) => findCommand(command)).find((path) => path !== undefined);
+  if (installed !== undefined || !process.env.CI) return installed;
+  await ensureInstalled({ name: "Chromium", files: [debianChromium], apt: ["chromium"] });
+  return debianChromium;
+}
+
+async function main() {
+  const executablePath = await findBrowser();
+  if (executablePath === undefined) {
+    console.log("Chromium was not found, so no page was opened. Install it, or set CHROMIUM to its path.");
+    process.exitCode = skippedStatus;
     return;
   }
   const all = builtPages();
@@ -100,16 +128,15 @@ async function main(executablePath) {
   const { origin, close } = await serveSite(all);
   const browser = await chromium.launch({ executablePath });
   const tab = await browser.newPage({ baseURL: origin });
-  tab.on("console", (message) => message.type() === "error" && problems.push(`${tab.url()}: ${message.text()}`));
-  tab.on("pageerror", ({ message }) => problems.push(`${tab.url()}: ${message}`));
+  tab.on("console", (message) => message.type() === "error" && report(`${tab.url()}: ${message.text()}`));
+  tab.on("pageerror", ({ message }) => report(`${tab.url()}: ${message}`));
   for (const address of pages) await look(tab, address);
   await tab.keyboard.press("Control+k");
   for (const entry of Object.entries(searches)) await search(tab, entry);
   await browser.close();
   close();
-  for (const problem of problems) console.error(problem);
-  console.log(`${pages.length} pages, ${problems.length} problems`);
-  process.exitCode = problems.length === 0 ? 0 : 1;
+  console.log(`${pages.length} pages, ${problemCount} problems`);
+  process.exitCode = problemCount === 0 ? 0 : 1;
 }
 
-await main(process.env.CHROMIUM ?? "/usr/bin/chromium");
+await main();
