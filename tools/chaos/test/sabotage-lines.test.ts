@@ -1,4 +1,7 @@
+import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { shortCells } from "../src/run/short-cells.js";
 
@@ -23,3 +26,12 @@ test.each(lines)(
     else expect(shortCells[line.backend!]?.map(({ nemesis }) => nemesis)).toContain(line.nemesis);
   },
 );
+
+test(".ci/run runs every test that an entry names", async () => {
+  const args = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly", "--json", "--project=release"];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: inRoot("") });
+  const releaseFiles = (JSON.parse(stdout) as { file: string }[]).map(({ file }) => file);
+  expect(releaseFiles).not.toEqual([]);
+  const named = lines.flatMap((line) => (line.test === undefined ? [] : fileURLToPath(inRoot(line.test))));
+  expect(releaseFiles.filter((file) => named.includes(file))).toEqual([]);
+});
