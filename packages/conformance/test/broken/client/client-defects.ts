@@ -59,7 +59,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
   },
   "times out a renewal after a third of the ttl": {
     harness: behind(claims.forgetsLateRenewals),
-    breaks: "renewal/awaits-reply",
+    breaks: "faults/slow-renewal",
     also: { "no renewal succeeds on a slow link": ["renewal/late-answer"] },
   },
   "expires leases by the client's wall clock": {
