@@ -71,7 +71,9 @@ test.each(["CROSSSLOT", "ERR CROSSSLOT"])("a server that answers %s gets no furt
   const server = await start();
   const { locks, log } = await loggedLocks(await startShardingProxy([server, server], errorFor));
   await using _ = await locks.acquireAll(keysOf(3, "item"));
-  expect(log).toEqual(["tryAcquire token", "tryAfter", "tryAfter", "tryAcquire token", "tryAcquire token"]);
+  // The set goes on after the first rejection, so the second may arrive after later grants.
+  await until(() => log.length >= 5);
+  expect(log.toSorted()).toEqual(["tryAcquire token", "tryAcquire token", "tryAcquire token", "tryAfter", "tryAfter"]);
 });
 
 test("a task with several permits starts before its gate's release is confirmed", async () => {

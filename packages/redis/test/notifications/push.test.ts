@@ -1,5 +1,5 @@
-import { Stopwatch } from "@dlock/conformance";
-import { createLocks } from "@dlock/core";
+import { isTimingFailure, Stopwatch } from "@dlock/conformance";
+import { createLocks, isLockError } from "@dlock/core";
 import { pollDelay } from "@dlock/core/adapter";
 import type { StartedRedis } from "@dlock/testbed";
 import { acquireClaim, assertFasterThan, deadlineIn, name, paced, sleep, until } from "@dlock/testbed/kit";
@@ -49,7 +49,10 @@ test(
     await (await waiter.acquire(name())).release();
     link.delay(pace * 100);
     // This allows two round trips. Subscribing needs three more.
-    await expect(waiter.acquire(key, { waitTimeout: pace * 600 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    const outcome = await waiter.acquire(key, { waitTimeout: pace * 600 }).catch((error: unknown) => error);
+    // A stall can also delay the first reply. Inside an assertion, that error would not get a repeat with more time.
+    if (isLockError(outcome, "LOCK_BACKEND") && isTimingFailure(outcome)) throw outcome;
+    expect(outcome).toMatchObject({ code: "LOCK_TIMEOUT" });
     await held.release();
   }),
 );
