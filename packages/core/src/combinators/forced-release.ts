@@ -13,8 +13,8 @@ export type HoldPart = readonly [LockProvider, FencingToken];
 
 /**
  * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included
- * only if every member supports it, and it rejects if more than `maxFailures` members fail. `findParts` is for a
- * hold that can have parts with larger tokens than its own.
+ * only if every member supports it, and it rejects if more than `maxFailures` members fail. `findParts` can
+ * replace the default search for a hold's parts, as for one that has parts with larger tokens than its own.
  */
 export function forcedReleaseMethods(
   members: readonly LockProvider[],
