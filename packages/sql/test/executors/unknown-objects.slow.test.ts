@@ -47,6 +47,12 @@ test("the errors for postgres.js name it, and what to use instead", async () => 
   await expectRefusals(client, "postgres.js. Use lockedTransaction");
 });
 
+test("an executor of your own is used although it keeps an entity manager", async () => {
+  const { manager } = new DataSource({ type: "cockroachdb", timeTravelQueries: false });
+  const run = async () => ({ rows: [], affected: 1 });
+  expect(await sell({ dialect: "postgres", transaction: undefined, manager, run })).toBe(true);
+});
+
 test("Drizzle is recognized on the other drivers that count rows like pg", () => {
   const databases = [drizzleOnPglite.mock(), drizzleOnNeon.mock(), drizzleOnNeonHttp.mock()];
   expect(databases.map(drizzleDialectOf)).toEqual(["postgres", "postgres", "postgres"]);
