@@ -1,7 +1,14 @@
 import { createLocks } from "@dlock/core";
 import { drizzle as drizzleOnMysql } from "drizzle-orm/mysql2";
 import { drizzle as drizzleOnPostgres } from "drizzle-orm/node-postgres";
-import { Kysely, MysqlDialect, PostgresDialect } from "kysely";
+import {
+  DefaultQueryExecutor,
+  Kysely,
+  MysqlDialect,
+  PostgresDialect,
+  SingleConnectionProvider,
+  Transaction,
+} from "kysely";
 import { createPool } from "mysql2";
 import { createConnection } from "mysql2/promise";
 import pg from "pg";
@@ -26,6 +33,21 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("one connection
   }
   const connectPg = () => connect(new pg.Client(url).connect());
 
+  function openKysely() {
+    const dialect = server.postgres
+      ? new PostgresDialect({ pool: new pg.Pool({ connectionString: url, max: 1 }) })
+      : new MysqlDialect({ pool: createPool({ uri: url, connectionLimit: 1 }) });
+    const db = new Kysely<unknown>({ dialect });
+    onTestFinished(() => db.destroy());
+    /** Builds a transaction as older releases do: it does not notice its end. */
+    const unguarded = async (trx: Transaction<unknown>) => {
+      const provider = new SingleConnectionProvider(await trx.getExecutor().provideConnection(async (own) => own));
+      const executor = new DefaultQueryExecutor(dialect.createQueryCompiler(), dialect.createAdapter(), provider);
+      return new Transaction<unknown>({ config: { dialect }, dialect, driver: dialect.createDriver(), executor });
+    };
+    return { db, unguarded };
+  }
+
   const libraries: Readonly<Record<string, () => Promise<Transact>>> = {
     async "the driver"() {
       const connection = server.postgres ? await connectPg() : await connect(createConnection(url));
@@ -41,12 +63,20 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("one connection
       return (work) => db.transaction((tx) => tx.transaction(work));
     },
     async Kysely() {
-      const dialect = server.postgres
-        ? new PostgresDialect({ pool: new pg.Pool({ connectionString: url, max: 1 }) })
-        : new MysqlDialect({ pool: createPool({ uri: url, connectionLimit: 1 }) });
-      const db = new Kysely({ dialect });
-      onTestFinished(() => db.destroy());
+      const { db } = openKysely();
       return (work) => db.transaction().execute(work);
+    },
+    async "Kysely 0.28.8, which runs the statements of one that has ended,"() {
+      const { db, unguarded } = openKysely();
+      return (work) => db.transaction().execute(async (trx) => work(await unguarded(trx)));
+    },
+    async "Kysely 0.29.0, whose derived objects miss the commit,"() {
+      const { db, unguarded } = openKysely();
+      return async (work) => {
+        const trx = await db.startTransaction().execute();
+        const derived = await unguarded(trx);
+        return work(Object.assign(trx, { withoutPlugins: () => derived })).finally(() => trx.commit().execute());
+      };
     },
     async "TypeORM's query runner"() {
       const source = await new DataSource({ type: server.name, url }).initialize();
