@@ -1,5 +1,6 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { createLocks } from "@dlock/core";
+import { createLocks, type Lock } from "@dlock/core";
 import { conditionalUpdate, fencedUpdate, lockInTransaction, optimisticUpdate } from "@dlock/sql";
 import { until } from "@dlock/testbed/kit";
 import { createPool } from "mysql2";
@@ -89,5 +90,28 @@ describe.each(await openServers("mariadb", "mysql"))("mysql2 on $name", ({ datab
     const unlocked = await database.query(`SELECT 1 FROM ${table} WHERE \`key\` = '${key}' FOR UPDATE SKIP LOCKED`);
     await second.rollback();
     expect(unlocked).toHaveLength(1);
+  });
+
+  test("a call after a rollback to a savepoint does not lock the row of the key's next holder", async () => {
+    const [table, key, { checkOut }] = [newTable(), newKey(), openPool()];
+    await using locks = await createLocks(openProvider(database.url, { table }), { waitTimeout: 30_000 });
+    await locks.withLock(key, () => {});
+    const connection = await checkOut();
+    await connection.query("SAVEPOINT helper");
+    await lockInTransaction(connection, key, { locks });
+    // The slow statement gives dlock the time to notice the rollback, and to free the lease.
+    const execute = connection.execute.bind(connection);
+    let next: Lock | undefined;
+    vi.spyOn(connection, "execute").mockImplementationOnce(async (sql: unknown, values) => {
+      await sleep(400);
+      next = await locks.tryAcquire(key);
+      return execute(sql as string, values);
+    });
+    await connection.query("ROLLBACK TO helper");
+    const error = await lockInTransaction(connection, key, { locks, waitTimeout: 0 }).catch((cause: unknown) => cause);
+    const unlocked = await database.query(`SELECT 1 FROM ${table} WHERE \`key\` = '${key}' FOR UPDATE SKIP LOCKED`);
+    await connection.rollback();
+    await next?.release();
+    expect({ error, hasNextHolder: next !== undefined, unlocked }).toEqual({ hasNextHolder: false, unlocked: [] });
   });
 });
