@@ -39,7 +39,7 @@ function readVersions(server: string | undefined): Versions {
     const file = new URL(`../node_modules/${name}/package.json`, import.meta.url);
     return (JSON.parse(readFileSync(file, "utf8")) as { readonly version: string }).version.replace(/^v/, "");
   };
-  const machine = `${cpus().length} × ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
+  const machine = `${cpus().length} cores of ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
   const dlock = `dlock at ${commitOf(fileURLToPath(new URL("..", import.meta.url)))}`;
   return {
     environment: [...(server === undefined ? [] : [server]), `Node ${process.version.slice(1)}`, machine],
