@@ -42,7 +42,7 @@ const searches = {
   checklist: /^\/docs\/production/,
   "race condition": /^\/docs\/locks/,
   instances: /^\/docs\/jobs/,
-  deadlock: /^\/docs\/(?:errors#(?:lock|self)_deadlock|locks#several-keys)/,
+  deadlock: /^\/docs\/(?:deadlocks|errors#(?:lock|self)_deadlock|locks#several-keys)/,
 };
 const browserCommands = ["chromium", "chromium-browser", "google-chrome"];
 const debianChromium = "/usr/bin/chromium";
