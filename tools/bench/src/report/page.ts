@@ -194,10 +194,11 @@ function loopback(results: readonly ComparisonResult[]): string {
     ...throughput("1 in flight", "uncontended-1"),
     figure("Client CPU per lock", "uncontended-1", "cpu"),
     figure("Allocated per lock", "uncontended-1", "allocated"),
+    ...throughput("64 in flight", "uncontended-64"),
   ]);
   return `## On loopback
 
-Without a network, CPU time decides the throughput of uncontended locks. Every lock has a new key. _Allocated_ counts the bytes on the JavaScript heap, including garbage.
+Without a network, CPU time decides the throughput of uncontended locks. Every lock has a new key. The costs per lock are those with one call in flight. _Allocated_ counts the bytes on the JavaScript heap, including garbage.
 
 ${markdown(table, 2)}`;
 }

@@ -36,6 +36,7 @@ const transactions = [
   ),
 ] as const;
 const requests = ["requests-25", "requests-100"];
+const loopback = ["uncontended-1", "uncontended-64"];
 const uncontended = ["network-1", "network-64", "round-trips"];
 const contended = ["network-contended", "clients-16"];
 const tuning = [
@@ -118,7 +119,7 @@ export const comparisons: readonly Comparison[] = [
     name: "redis",
     title: "Redis",
     server: "redis",
-    workloads: ["uncontended-1", ...uncontended, ...contended],
+    workloads: [...loopback, ...uncontended, ...contended],
     subjects: [
       bareRedis,
       dlock(),
@@ -239,7 +240,7 @@ export const comparisons: readonly Comparison[] = [
     name: "sqlite",
     title: "SQLite",
     server: "sqlite",
-    workloads: ["uncontended-1"],
+    workloads: loopback,
     extras: tuning,
     subjects: [
       bare("two statements", () => import("./sql/sqlite.js")),
