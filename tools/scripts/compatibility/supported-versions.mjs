@@ -109,13 +109,11 @@ function table() {
   const rows = supported.map((row) => {
     const { name, range, runs = [], unavailable, byOtherTests } = row;
     const done = runs.flatMap((requested) => results[idOf(row, requested)] ?? []);
-    const tested = [...new Set(done.map((result) => result.dlock))].map((release) => {
-      const ofRelease = done.filter((result) => result.dlock === release);
-      const versions = new Set(ofRelease.map(({ version, isWhole }) => (isWhole ? version : `${version} (**fails**)`)));
-      return `${[...versions].join(", ")} (dlock ${release})`;
-    });
+    const tested = new Set(done.map(({ version, isWhole }) => (isWhole ? version : `${version} (**fails**)`)));
     const notRun = [unavailable ?? [], runs.filter((requested) => !results[idOf(row, requested)])].flat();
-    return `| ${name} | ${range} | ${byOtherTests ?? tested.join("; ")} | ${notRun.join(", ")} |`;
+    return `| ${name} | ${range} | ${byOtherTests ?? [...tested].join(", ")} | ${notRun.join(", ")} |`;
   });
-  return ["| Software | Versions | Tested with | Not run |", "| --- | --- | --- | --- |", ...rows];
+  const releases = new Set(all.flatMap(({ id }) => results[id]?.dlock ?? []));
+  const note = `The conformance tests of the oldest and newest versions ran with dlock ${[...releases].join(" or ")}.`;
+  return ["| Software | Versions | Tested with | Not run |", "| --- | --- | --- | --- |", ...rows, "", note];
 }
