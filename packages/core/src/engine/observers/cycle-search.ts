@@ -59,7 +59,7 @@ export class CycleSearch {
         const note = waitNoteKeyOf(key, holder.fencingToken);
         let waits = waitsByNote.get(note);
         if (waits === undefined) {
-          const own = this.#holds.of(key).find((hold) => listingOf(hold, holders) === holder);
+          const own = this.#holds.of(key).find((hold) => listingOf(this.#holds, hold, holders) === holder);
           waits = own === undefined ? await this.#readNote(key, note) : this.#ownWaits(own);
           if (waits === undefined || waitsByNote.size === maxHolders) return undefined;
           waitsByNote.set(note, waits);
@@ -96,8 +96,14 @@ export class CycleSearch {
  * Finds a hold among the holders of its key. The backend can list it under another token: a smaller one after a local
  * hand-off, or one that it marks as uncertain. Any other token belongs to a successor.
  */
-export function listingOf(hold: Hold, holders: readonly HolderStatus[]): HolderStatus | undefined {
+export function listingOf(holds: HoldRegistry, hold: Hold, holders: readonly HolderStatus[]): HolderStatus | undefined {
   const ofOwner = holders.filter(({ owner }) => owner === hold.owner);
+  if (ofOwner.length > 1 && holds.provider.guarantees.exclusion === "quorum") {
+    // A quorum may list the readers of one owner under tokens that none of them has. If their numbers agree, all of
+    // them are ours, and any pairing will do, because each reader alone keeps a writer waiting.
+    const own = holds.of(hold.key).filter(({ owner }) => owner === hold.owner);
+    if (own.length === ofOwner.length) return ofOwner[own.indexOf(hold)];
+  }
   const exact = ofOwner.find(({ fencingToken }) => fencingToken === hold.fencingToken);
   const [only] = ofOwner;
   if (exact !== undefined || only === undefined || ofOwner.length > 1) return exact;
