@@ -23,12 +23,20 @@ export class MysqlAdmin implements AdminConnection {
     return Array.isArray(rows) ? (rows as readonly Row[]) : [];
   }
 
+  /**
+   * `information_schema.innodb_trx` is a cache that the server refreshes only after 100 ms without a read, so a test
+   * that polls it can see the same rows for ever.
+   */
+  async #waitingForRows(): Promise<ReadonlySet<number>> {
+    const [report] = await this.query("show engine innodb status");
+    // The latest deadlock comes earlier in the report, in the same format.
+    const [, transactions = ""] = String(report?.["Status"]).split("LIST OF TRANSACTIONS FOR EACH SESSION");
+    return new Set(transactions.matchAll(/^LOCK WAIT .*\n\w+ thread id (\d+)/gm).map(([, id]) => Number(id)));
+  }
+
   async sessions(): Promise<readonly Session[]> {
     const [self] = await this.query("select connection_id() as id");
-    const blocked = await this.query(
-      "select trx_mysql_thread_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'",
-    );
-    const waiting = new Set(blocked.map(({ id }) => Number(id)));
+    const waiting = await this.#waitingForRows();
     return (await this.query("show full processlist"))
       .filter((row) => row["Id"] !== self?.["id"] && !/^(system user|event_scheduler)$/.test(String(row["User"])))
       .map((row) => ({
@@ -36,7 +44,7 @@ export class MysqlAdmin implements AdminConnection {
         application: String(row["User"]),
         state: String(row["State"] || row["Command"]),
         statement: typeof row["Info"] === "string" ? row["Info"] : "",
-        // InnoDB's transaction table can be slightly stale, and it does not list sessions that wait in GET_LOCK.
+        // A wait may have ended since InnoDB reported it, and InnoDB does not know of a wait in GET_LOCK.
         waits: row["Command"] !== "Sleep" && (waiting.has(Number(row["Id"])) || row["State"] === "User lock"),
       }));
   }
