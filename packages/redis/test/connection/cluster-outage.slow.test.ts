@@ -42,8 +42,9 @@ test("a node that is loading its data does not block a new process from locking 
   const add = `for i = 1, 3000 do redis.call("SET", KEYS[1] .. i, ARGV[1]) end`;
   await first.client.eval(add, 1, `{dlock:${slot}}`, "x".repeat(100));
   await first.client.call("SAVE");
+  const { length: before } = await first.server.log();
   const restarted = first.server.restart({ keepData: true });
-  await until(async () => (await first.server.log()).includes("Loading RDB"));
+  await until(async () => (await first.server.log()).includes("Loading RDB", before));
   for (const driver of drivers) {
     const locks = await locksAt(`${cluster.url}?driver=${driver}`, { backendTimeout: 1_000 });
     expect(await locks.withLock(keysOf(1, 1)[0] ?? "", () => "held")).toBe("held");

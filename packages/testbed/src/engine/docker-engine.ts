@@ -82,8 +82,8 @@ class DockerInstance implements ServerInstance {
   }
 
   async log(): Promise<string> {
-    const log = await this.#container?.logs({ stdout: true, stderr: true, tail: 20 });
-    return log === undefined ? "" : stripFrameHeaders(log).trim();
+    const log = await this.#container?.logs({ stdout: true, stderr: true });
+    return log === undefined ? "" : stripFrameHeaders(log);
   }
 
   async #create(): Promise<void> {

@@ -52,7 +52,7 @@ export interface ServerInstance {
   wipe(): Promise<void>;
   /** Kills the program and removes its folder or container. */
   remove(): Promise<void>;
-  /** Resolves with the last lines of the program's output. */
+  /** Resolves with the program's whole output. */
   log(): Promise<string>;
 }
 

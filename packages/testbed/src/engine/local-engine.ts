@@ -127,8 +127,8 @@ class LocalInstance implements ServerInstance {
     this.#cancelCleanup();
   }
 
-  async log(): Promise<string> {
-    return (await readFile(this.#logFile, "utf8")).split("\n").slice(-20).join("\n").trim();
+  log(): Promise<string> {
+    return readFile(this.#logFile, "utf8");
   }
 
   get #dataFolder(): string {

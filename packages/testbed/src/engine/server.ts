@@ -85,7 +85,7 @@ export class Server {
     return this.#withTimeout("removing", this.#instance.remove());
   }
 
-  /** Resolves with the last lines of the server's log. */
+  /** Resolves with the server's whole log. */
   log(): Promise<string> {
     return this.#instance.log();
   }
@@ -103,7 +103,8 @@ export class Server {
     try {
       await until(checkReady, timeoutMs, () => `${this.#name} did not become ready`);
     } catch (error) {
-      const message = `${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`;
+      const lastLines = (await this.log()).trim().split("\n").slice(-20).join("\n");
+      const message = `${(error as Error).message}; the end of its log:\n${lastLines}`;
       throw new ServerStartError(message, !(await this.#instance.isRunning()), error);
     }
   }

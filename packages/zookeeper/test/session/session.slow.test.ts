@@ -135,9 +135,10 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("connecting does not make the server log a message about an old client", async () => {
-    const log = async () => zookeeper.server.log();
+    // The tests' other client is an old one.
+    const { length: before } = await zookeeper.server.log();
     await open(zookeeper.port);
-    expect(await log()).not.toContain("old client");
+    expect((await zookeeper.server.log()).slice(before)).not.toContain("old client");
   });
 
   test("a session is refused with credentials that the server does not accept", async () => {
