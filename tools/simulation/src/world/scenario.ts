@@ -68,22 +68,31 @@ export async function checkRecovery(simulation: Simulation): Promise<void> {
   await checkNothingIsLeft(simulation);
   const { clients, monitor } = simulation;
   for (const [key, limit] of monitor.limits) {
-    const takeTurns = clients.map((client) =>
-      simulation.runOn(client, async () => {
-        const options = { limit, waitTimeout: progressTimeoutMs };
-        const section = client.locks.withLock(key, options, async (lock) => {
-          const leave = monitor.enter({ holder: client, lock, owner: client.name, limit });
-          await sleep(1);
-          leave();
-        });
-        await section.catch((error: unknown) => {
-          simulation.fail("progress", `${client.name} fails although the faults are over: ${String(error)}`, key);
-        });
-      }),
+    await Promise.all(
+      clients.map((client) => simulation.runOn(client, () => checkProgress(simulation, client, key, limit))),
     );
-    await Promise.all(takeTurns);
   }
   await Promise.all(clients.map((client) => simulation.runOn(client, () => client.locks.close())));
+}
+
+async function checkProgress(simulation: Simulation, client: Client, key: string, limit: number): Promise<void> {
+  const orphans = simulation.servers
+    .flatMap((server) => server.holdsOf(key))
+    .filter(({ claimant }) => claimant.client.hasCrashed)
+    .map((hold) => ({ hold, expiresAt: hold.expiresAt }));
+  try {
+    await client.locks.withLock(key, { limit, waitTimeout: progressTimeoutMs }, async (lock) => {
+      const leave = simulation.monitor.enter({ holder: client, lock, owner: client.name, limit });
+      await sleep(1);
+      leave();
+    });
+  } catch (error) {
+    // A stranded renewal of a crashed client has arrived during the wait, so the faults were not over. Such a renewal
+    // keeps the lock for another ttl: see "Unknown outcomes" in the design.
+    const wasRenewed = orphans.some(({ hold, expiresAt }) => hold.expiresAt !== expiresAt);
+    if (wasRenewed && isLockError(error, "LOCK_TIMEOUT")) return checkProgress(simulation, client, key, limit);
+    simulation.fail("progress", `${client.name} fails although the faults are over: ${String(error)}`, key);
+  }
 }
 
 /** With a ttl of 30 seconds, this time is too short for a lease to expire: core has to release it. */
