@@ -94,7 +94,7 @@ export class CycleSearch {
 
 /**
  * Finds a hold among the holders of its key. The backend can list it under another token: a smaller one after a local
- * hand-off, or one that it marks as uncertain. Any other token belongs to a successor.
+ * hand-off, one that it marks as uncertain, or any for a quorum's readers. Any other token belongs to a successor.
  */
 export function listingOf(holds: HoldRegistry, hold: Hold, holders: readonly HolderStatus[]): HolderStatus | undefined {
   const ofOwner = holders.filter(({ owner }) => owner === hold.owner);
